@@ -5,13 +5,15 @@ package kv
 import (
 	"time"
 
+	"github.com/tenet-go/tenet/internal/kvsnapshot"
 	"github.com/tenet-go/tenet/internal/proof"
 )
 
 // This is the proof that the revisions of a State only rise, that a transaction
 // applies one whole branch at one revision, and that the end of a lease deletes
-// exactly its keys. This file has the claims. proof_storage.go has the contract
-// of the storage, proof_assumed.go the other assumed contracts, and
+// exactly its keys. This file has those claims, proof_leases.go says how long a
+// lease lasts, and proof_decisions.go in what replicas agree. proof_storage.go has
+// the contract of the storage, proof_assumed.go the other assumed contracts, and
 // proof_steps.go what the verifier needs to show the claims.
 // docs/check/code-proofs.md explains the method.
 
@@ -29,6 +31,7 @@ type watcher struct {
 	// listed is the lease in the state's own index of leases, if isListed.
 	listed   lease
 	isListed bool
+	promised promise
 
 	// executed is what the current transaction executes. flattened is what a
 	// branch with nested transactions amounts to.
@@ -46,12 +49,25 @@ type watcher struct {
 
 // meaning is what a command means for the watched key, lease and condition.
 type meaning struct {
-	isValid, isTxn, isRevoke bool
-	seen                     uint64
+	isValid bool
+	request
 
 	conditions      int
 	condition       Condition
 	then, otherwise branch
+}
+
+// request is a command without the contents of its transaction.
+type request struct {
+	kind byte
+	seen uint64
+	user string
+	// isWatched is set for a Grant, Renew or Revoke of the watched lease.
+	isWatched bool
+
+	ttl      uint64 // of a Grant
+	revision uint64 // of a Compact
+	limits   Limits // of a Resize
 }
 
 // branch is what a list of operations does to the watched key.
@@ -73,8 +89,8 @@ type effect struct {
 
 // head has the fields of an Answer that the claims are about.
 type head struct {
-	outcome  Outcome
-	revision uint64
+	outcome        Outcome
+	tick, revision uint64
 }
 
 type texts struct{ first, second string }
@@ -84,41 +100,51 @@ func stateStarts(storage Storage, limits Limits, w *watcher) *State {
 	proof.Assume("the storage begins empty, and keeps last versions and attachments until `Add`, `Attach` or `Detach`", w.isModel(storage))
 	w.stored = contents{last: Pair{Key: w.key}}
 	w.isListed = false
+	w.promised = promise{}
 	return newState(storage, limits)
 }
 
 const (
 	fewRevisions = "revisions stay below 2^62"
 	maxRevision  = 1 << 62
+
+	fewTicks = "ticks stay below 2^62"
+	maxTick  = 1 << 62
 )
 
 //proof:transition (*State).Apply
 func stateApplies(s *State, index uint64, command string, w *watcher) string {
 	proof.Assume(fewRevisions, s.revision < maxRevision)
+	proof.Assume(fewTicks, s.tick < maxTick)
 	w.stored.ends = ends{}
 	m := w.commands(command)
 	old, revision, compacted := w.stored, s.revision, s.compacted
-	endsTick := m.isValid && m.seen == s.tick
+	before, isTxn := w.sharedOf(s), m.kind == kindTxn
 
 	result := s.Apply(index, command)
 
 	a, ended := w.answers(result), w.stored.ends
 	w.hasRisen(s, revision, compacted)
-	proof.Assert("a response has the current revision", a.revision == s.revision)
+	proof.Assert("a response has the current tick and revision", a.tick == s.tick && a.revision == s.revision)
 	// Otherwise the code could exceed the assumed limit at once, and so leave
 	// the proof.
 	proof.Assert("a command makes at most one revision for each ended lease, and one for its transaction",
-		s.revision-revision <= ended.count || m.isTxn && a.isExecuted() && s.revision-revision == ended.count+1)
+		s.revision-revision <= ended.count || isTxn && a.isExecuted() && s.revision-revision == ended.count+1)
 	proof.Assert("a key changes only in a new revision", w.stored.last == old.last || w.stored.last.ModRevision > revision)
 
-	proof.Assert("a lease ends only by its Revoke, or at the end of a tick", !ended.isWatched || m.isRevoke || endsTick)
-	proof.Assert("a Revoke that is Done has ended its lease", !m.isRevoke || a.outcome != Done || ended.isWatched)
+	w.hasEndedInTime(m, a)
+	w.promised = w.promised.after(m, a)
+	w.keepsPromise(s)
+
+	isDecided(before, m, step{state: w.sharedOf(s), outcome: a.outcome, ends: ended})
+	hasDecidedCompaction(s, m, compacted, a.outcome)
+
 	if old.last.Lease != 0 && old.last.Lease != w.lease {
 		return result // the watcher of the key's own lease has the other claims
 	}
 	// Leases expire before the command's action.
 	remaining := w.afterEnds(old.last)
-	if m.isTxn {
+	if isTxn {
 		w.hasTransacted(m, remaining, a)
 	} else {
 		proof.Assert("the end of a lease deletes exactly its keys, in one revision", w.stored.last == remaining)
@@ -131,7 +157,8 @@ func (a head) isExecuted() bool { return a.outcome == Done || a.outcome == Other
 // hasRisen compares the counters with those before a call.
 func (w *watcher) hasRisen(s *State, revision, compacted uint64) {
 	proof.Assert("the revision and the compaction never go back", s.revision >= revision && s.compacted >= compacted)
-	proof.Assert("the storage has saved the revision", w.stored.saved == s.revision)
+	want := kvsnapshot.Header{Tick: s.tick, Revision: s.revision, Compacted: s.compacted, Total: s.limits.Total, History: s.limits.History, Origin: s.origin}
+	proof.Assert("the storage has saved the counters and the settings", w.stored.saved == want)
 }
 
 // afterEnds returns what the ended leases leave of a version of the key. Its
@@ -260,11 +287,12 @@ func stateRenumbers(s *State, origin string, now time.Time, w *watcher) {
 	proof.Assume(fewRevisions, s.revision < maxRevision)
 	old, revision, compacted := w.stored, s.revision, s.compacted
 	isNew := origin != "" && origin != s.origin
-	leases := s.leases
+	leases, tick := s.leases, s.tick
 
 	s.Renumber(origin, now)
 
 	proof.Assert("a restore keeps the tree of leases", s.leases == leases)
+	proof.Assert("a restore keeps the tick", s.tick == tick)
 	proof.Assert("a restore changes no key and no lease", w.stored.last == old.last && w.stored.lease == old.lease)
 	proof.Assert("a restore stays far from the assumed limit", s.revision <= max(revision, 1<<61)+1<<37)
 	if !isNew {
@@ -278,7 +306,10 @@ func stateRenumbers(s *State, origin string, now time.Time, w *watcher) {
 //proof:transition (*State).SetRules
 func stateSetsRules(s *State, r Rules, w *watcher) {
 	old, revision, compacted := w.stored, s.revision, s.compacted
+	want := w.sharedOf(s)
+	want.rules = r
 	s.SetRules(r)
+	proof.Assert("new rules change no tick and no other setting", w.sharedOf(s) == want)
 	proof.Assert("new rules change no key and no revision", w.stored == old && s.revision == revision && s.compacted == compacted)
 }
 
@@ -322,6 +353,12 @@ func stateSetsRules(s *State, r Rules, w *watcher) {
 //proof:outside (*Frozen).Read whose callback must only read
 //proof:invariant
 func invariant(s *State, w *watcher) {
+	w.isSealed(s)
+	w.keepsPromise(s)
+}
+
+// isSealed also holds between the expiry of leases and a command's action.
+func (w *watcher) isSealed(s *State) {
 	w.isConsistent(s)
 	proof.Assert("the last revision is sealed", w.stored.sealed == w.stored.newest)
 }
@@ -335,6 +372,7 @@ func (w *watcher) isConsistent(s *State) {
 	proof.Assert("a key is attached to exactly the lease of its last put", c.attachedTo == c.last.Lease && (c.last.Version != 0 || c.last.Lease == 0))
 	proof.Assert("no key outlives its lease", w.mayHave(c.last.Lease))
 	proof.Assert("the storage has the leases of the state", w.isListed == (c.lease.TTL != 0) && (!w.isListed || w.listed == w.storedLease()))
+	proof.Assert("a lease has a valid ID", !w.isListed || w.lease <= MaxLease)
 }
 
 // canCompact is the part of the invariant that a compaction needs.

@@ -17,7 +17,7 @@ import (
 // This file has the assumed contracts besides that of the storage: those of the
 // encodings, of nested transactions, and of the tree that holds the leases.
 
-//proof:trusted (*State).decode it writes only `State.txn`, and rejects a TTL of 0 and a second write to a key that a branch puts
+//proof:trusted (*State).decode it writes only `State.txn`, and rejects a `Grant` out of range and a second write to a key that a branch puts
 //nolint:unparam // it takes proof.Modifies for a panic
 func decodes(s *State, command string, w *watcher) {
 	proof.ModifiesAll([]Op(nil), []Condition(nil))
@@ -25,7 +25,7 @@ func decodes(s *State, command string, w *watcher) {
 	c, err := s.decode(command)
 	m := w.commands(command)
 	proof.Assert("the command has its meaning", w.isCommand(m, c, err))
-	if m.isTxn {
+	if m.kind == kindTxn {
 		w.isTxn(m, s)
 	}
 }
@@ -36,12 +36,37 @@ func (w *watcher) isCommand(m meaning, c Command, err error) bool {
 	if err != nil {
 		return m == meaning{}
 	}
-	if grant, ok := c.Do.(Grant); ok && grant.TTL == 0 {
+	if grant, ok := c.Do.(Grant); ok && (grant.TTL == 0 || grant.TTL > MaxTTL || grant.Lease > MaxLease) {
 		return false
 	}
-	_, isTxn := c.Do.(*Txn)
-	revoke, isRevoke := c.Do.(Revoke)
-	return m.isValid && m.seen == c.Seen && m.isTxn == isTxn && m.isRevoke == (isRevoke && revoke.Lease == w.lease)
+	return m.isValid && m.request == w.requestOf(c)
+}
+
+func (w *watcher) requestOf(c Command) request {
+	r := request{seen: c.Seen, user: c.User}
+	switch a := c.Do.(type) {
+	case *Txn:
+		r.kind = kindTxn
+	case Grant:
+		r.kind = kindGrant
+		r.isWatched = a.Lease == w.lease
+		r.ttl = a.TTL
+	case Renew:
+		r.kind = kindRenew
+		r.isWatched = a.Lease == w.lease
+	case Revoke:
+		r.kind = kindRevoke
+		r.isWatched = a.Lease == w.lease
+	case Compact:
+		r.kind = kindCompact
+		r.revision = a.Revision
+	case Resize:
+		r.kind = kindResize
+		r.limits = a.Limits
+	case Pass:
+		r.kind = kindPass
+	}
+	return r
 }
 
 // isTxn says that m is the meaning of s.txn.
@@ -103,7 +128,11 @@ func flattens(s *State, ops []Op, w *watcher) {
 //proof:trusted (Answer).Encode it has no effects, and the response can be decoded
 func encodes(a Answer, w *watcher) {
 	text := a.Encode()
-	proof.Assert("the response has the answer's head", w.answers(text) == head{a.Outcome, a.Revision})
+	proof.Assert("the response has the answer's head", w.answers(text) == headOf(a))
+}
+
+func headOf(a Answer) head {
+	return head{outcome: a.Outcome, tick: a.Tick, revision: a.Revision}
 }
 
 //proof:trusted appendHead it writes only to its buffer
@@ -112,7 +141,7 @@ func encodesHead(b []byte, a Answer, w *watcher) {
 	proof.Assert("a head begins its buffer", len(b) == 0)
 	proof.Modifies(b)
 	appendHead(b, a)
-	w.written = head{a.Outcome, a.Revision}
+	w.written = headOf(a)
 }
 
 //proof:trusted wire.AppendUint it writes only to its buffer
@@ -150,8 +179,17 @@ func getsLease(t *kvindex.Tree[lease], k kvindex.Key, w *watcher) {
 	}
 }
 
-//proof:trusted (*State).dueLease it has no effects
-func findsLease(s *State) { s.dueLease() }
+//proof:trusted (*State).dueLease it has no effects, and returns a lease of the tree whose last tick has begun, if there is one
+func findsLease(s *State, w *watcher) {
+	stored := w.stored.lease
+	proof.Assert("no tick wraps around", s.tick <= maxTick && (stored.TTL == 0 || stored.Renewed <= s.tick && stored.TTL <= MaxTTL))
+	l, found := s.dueLease()
+	if !found {
+		proof.Assert("no lease is due", !isDue(stored, s.tick))
+	} else if l.id == w.lease {
+		proof.Assert("the lease is due", isDue(stored, s.tick) && l == w.listed)
+	}
+}
 
 //proof:trusted (*kvindex.Tree).Set it changes only the lease with that ID
 func setsLease(t *kvindex.Tree[lease], l lease, w *watcher) {

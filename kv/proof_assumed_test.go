@@ -105,3 +105,27 @@ func TestRunsRefuteAStorageThatBreaksTheContract(t *testing.T) {
 		require.PanicsWithValue(t, refuted, func() { replay(storage) })
 	}
 }
+
+// Random logs have too few leases to fill a batch. Here the watched lease expires
+// before the pause, or is renewed or revoked during it, or expires after it.
+func TestTheoremsHoldInRunsWithAPausedExpiry(t *testing.T) {
+	const leases = expiryBatch + 2
+	calls := &prooftest.Calls{}
+	for _, watched := range []uint64{1, leases} {
+		for _, action := range []Action{Pass{}, Renew{Lease: watched}, Revoke{Lease: watched}, Grant{Lease: watched, TTL: 1}} {
+			calls.Run(t, func() {
+				run := NewProofRun(newMemory(), NewState(), "key", watched)
+				run.SetRules(Rules{PacedExpiry: true})
+				for id := range uint64(leases) {
+					run.Apply(Command{Do: Grant{Lease: id + 1, TTL: 1}}.Encode(), 0)
+				}
+				run.Apply(Command{Seen: 1, Do: Pass{}}.Encode(), 0)
+
+				run.Apply(Command{Seen: 2, Do: action}.Encode(), 0)
+				require.EqualValues(t, 2, run.watched.tick, "the expiry has paused")
+				run.Apply(Command{Seen: 2, Do: Pass{}}.Encode(), 0)
+				require.EqualValues(t, 3, run.watched.tick)
+			})
+		}
+	}
+}

@@ -28,7 +28,7 @@ type ProofRun struct {
 func NewProofRun(storage Storage, plain *State, key string, lease uint64) *ProofRun {
 	w := &watcher{key: key, lease: lease}
 	w.commands = w.meaningOf
-	w.answers = headOf
+	w.answers = decodeHead
 	w.contains = func(span Span) bool { return span.Contains(key) }
 	w.precedes = func(t texts) bool { return t.first < t.second }
 	r := &ProofRun{w: w, plain: plain}
@@ -41,6 +41,7 @@ func (r *ProofRun) checkInvariant() {
 	// In the proof, the contracts of the tree's methods do this.
 	r.w.listed, r.w.isListed = r.watched.lease(r.w.lease)
 	invariant(r.watched, r.w)
+	findsLease(r.watched, r.w)
 }
 
 // Apply applies a command, and follows its condition at a position.
@@ -58,7 +59,7 @@ func (r *ProofRun) decode(command string) {
 	m := r.w.commands(command)
 	c, err := r.plain.decode(command)
 	proof.Assert("the command has its meaning", r.w.isCommand(m, c, err))
-	if !m.isTxn {
+	if m.kind != kindTxn {
 		return
 	}
 	r.w.isTxn(m, r.plain)
@@ -107,9 +108,8 @@ func (w *watcher) meaningOf(command string) meaning {
 	if err != nil {
 		return meaning{}
 	}
-	m := meaning{isValid: true, seen: c.Seen, isRevoke: c.Do == Revoke{w.lease}}
+	m := meaning{isValid: true, request: w.requestOf(c)}
 	if t, ok := c.Do.(*Txn); ok {
-		m.isTxn = true
 		m.conditions = len(t.If)
 		m.condition = w.conditionOf(t.If)
 		m.then = w.summarize(t.Then)
@@ -126,7 +126,7 @@ func (w *watcher) summarize(ops []Op) branch {
 	return b
 }
 
-func headOf(response string) head {
+func decodeHead(response string) head {
 	a, _ := DecodeAnswer(response) // a wrong one has no revision, which fails a claim
-	return head{a.Outcome, a.Revision}
+	return headOf(a)
 }

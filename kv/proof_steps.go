@@ -4,7 +4,10 @@ package kv
 
 //lint:file-ignore SA4006 only the verifier executes a contract beyond proof.Modifies
 
-import "github.com/tenet-go/tenet/internal/proof"
+import (
+	"github.com/tenet-go/tenet/internal/kvsnapshot"
+	"github.com/tenet-go/tenet/internal/proof"
+)
 
 // This file has the contracts that are proved, and the loop invariants.
 
@@ -33,17 +36,19 @@ func (w *watcher) mayCompact(s *State) {
 //proof:contract (*State).removeLease
 //nolint:unparam // it takes proof.Modifies for a panic
 func removesLease(s *State, l lease, w *watcher) {
-	invariant(s, w)
+	w.isSealed(s)
 	proof.Assert("there is a next revision", s.revision <= 2*maxRevision)
+	w.stored.ends.areFew()
 	w.mayEndLeases(s)
 	old, revision := w.stored, s.revision
 
-	s.removeLease(l)
+	keys := s.removeLease(l)
 
-	invariant(s, w)
+	w.isSealed(s)
 	c := w.stored
 	proof.Assert("a lease ends in one revision", s.revision == revision || s.revision == revision+1)
-	proof.Assert("the end is counted", old.ends.count < maxRevision && c.ends.count == old.ends.count+1)
+	c.ends.areFew()
+	proof.Assert("the end is counted", c.ends.count == old.ends.count+1 && keys >= 0 && c.ends.work-old.ends.work-1 == keys)
 	if l.id != 0 && old.last.Lease == l.id {
 		proof.Assert("each key of the lease is deleted", c.last == Pair{Key: w.key, ModRevision: revision + 1})
 	} else {
@@ -52,15 +57,23 @@ func removesLease(s *State, l lease, w *watcher) {
 	if l.id == w.lease && old.lease.TTL != 0 {
 		proof.Assert("the lease is gone", !w.isListed && c.ends.isWatched && c.ends.revision == c.newest)
 	} else {
-		proof.Assert("no other lease ends", c.lease.TTL == old.lease.TTL && c.ends.isWatched == old.ends.isWatched && c.ends.revision == old.ends.revision)
+		proof.Assert("no other lease ends", isSameLease(c.lease, old.lease) && c.ends.isWatched == old.ends.isWatched && c.ends.revision == old.ends.revision)
 	}
 }
+
+func (e ends) areFew() {
+	proof.Assert("the counts do not wrap around", 0 <= e.work && e.work <= maxRevision && e.count <= uint64(e.work))
+}
+
+// isSameLease is ==, except that all leases that do not exist are the same.
+func isSameLease(a, b kvsnapshot.Lease) bool { return a == b || a.TTL == 0 && b.TTL == 0 }
 
 // The model's LeaseKeys returns slices.Values.
 //
 //proof:loop slices.Values$1 1
-func leaseKeysSoFar(s *State, old contents, revision uint64, done int, w *watcher) {
+func leaseKeysSoFar(s *State, old contents, revision uint64, keys, done int, w *watcher) {
 	w.isConsistent(s)
+	proof.Assert("each key is counted", keys == done)
 	proof.Assert("the first key makes the revision", s.revision == revision || s.revision == revision+1 && w.stored.newest == s.revision)
 	proof.Assert("no revision is begun yet", s.revision > revision || w.stored.newest == old.newest)
 	if 0 <= w.keyAt && w.keyAt < done {
@@ -74,23 +87,42 @@ func leaseKeysSoFar(s *State, old contents, revision uint64, done int, w *watche
 //nolint:unparam // it takes proof.Modifies for a panic
 func passes(s *State, seen uint64, w *watcher) {
 	invariant(s, w)
-	proof.Assert("the command begins", s.revision < maxRevision && w.stored.ends == ends{})
+	proof.Assert("the command begins", s.revision < maxRevision && s.tick < maxTick && w.stored.ends == ends{})
 	w.mayEndLeases(s)
 	proof.Modifies(&s.tick)
 	old, revision, tick := w.stored, s.revision, s.tick
 
 	s.pass(seen)
 
-	expiredSoFar(s, old, revision, w)
-	proof.Assert("leases expire only at the end of a tick", seen == tick || !w.stored.ends.isWatched)
+	w.hasExpired(s, old, revision, tick)
+	ended := w.stored.ends
+	if seen != tick {
+		proof.Assert("leases expire only at the end of a tick", ended.count == 0 && !ended.isWatched && s.tick == tick)
+	} else if s.tick == tick {
+		proof.Assert("only a full batch of a paced expiry delays the end of a tick", s.rules.PacedExpiry && ended.work >= expiryBatch)
+	} else {
+		proof.Assert("the next tick begins when all due leases have expired", s.tick == tick+1 && !isDue(w.stored.lease, tick))
+	}
 }
 
 //proof:loop (*State).pass 1
-func expiredSoFar(s *State, old contents, revision uint64, w *watcher) {
-	invariant(s, w)
+func expiredSoFar(s *State, old contents, revision uint64, removed int, w *watcher) {
+	w.hasExpired(s, old, revision, s.tick)
+	proof.Assert("each lease and key is counted", removed == w.stored.ends.work)
+}
+
+// hasExpired compares the state with that before the expiry in a tick.
+func (w *watcher) hasExpired(s *State, old contents, revision, tick uint64) {
+	w.isSealed(s)
 	c := w.stored
-	proof.Assert("each lease makes at most one revision", c.ends.count <= maxRevision && revision <= s.revision && s.revision <= revision+c.ends.count)
-	proof.Assert("an expired lease is gone", !c.ends.isWatched || !w.isListed)
+	c.ends.areFew()
+	proof.Assert("each lease makes at most one revision", revision <= s.revision && s.revision <= revision+c.ends.count)
+	if c.ends.isWatched {
+		proof.Assert("only a due lease expires", isDue(old.lease, tick))
+		proof.Assert("an expired lease is gone", !w.isListed)
+	} else {
+		proof.Assert("the other leases are unchanged", isSameLease(c.lease, old.lease))
+	}
 	proof.Assert("an expiry only deletes", c.last == old.last || c.last.Version == 0 && c.last.ModRevision > revision)
 	if old.last.Lease == 0 || old.last.Lease == w.lease {
 		proof.Assert("the key ends with its lease", c.last == w.afterEnds(old.last))
@@ -118,7 +150,7 @@ func hasPassed(c Cursor, p *Pair) bool {
 //proof:contract (*State).transact
 //nolint:unparam // it takes proof.Modifies for a panic
 func transacts(s *State, user string, size int, m meaning, w *watcher) {
-	invariant(s, w)
+	w.isSealed(s)
 	w.isTxn(m, s)
 	proof.Assert("there is a next revision", s.revision <= 2*maxRevision)
 	w.mayRun(s)
@@ -134,7 +166,8 @@ func transacts(s *State, user string, size int, m meaning, w *watcher) {
 	w.hasTransacted(m, old, a)
 	proof.Assert("a transaction makes at most one revision", s.revision == revision || s.revision == revision+1 && a.isExecuted())
 	proof.Assert("a transaction writes in a new revision", w.stored.last == old || s.revision > revision)
-	proof.Assert("the response has the revision", a.revision == s.revision && s.compacted >= compacted)
+	proof.Assert("the response has the tick and the revision", a.tick == s.tick && a.revision == s.revision)
+	proof.Assert("a compaction goes forward", s.compacted >= compacted)
 }
 
 //proof:around (*State).choose
@@ -176,7 +209,7 @@ func testedSoFar(c Cursor, p *Pair, all []Condition, i int, w *watcher) {
 //proof:contract (*State).prepare
 //nolint:unparam // it takes proof.Modifies for a panic
 func prepares(s *State, ops []Op, user string, w *watcher) {
-	invariant(s, w)
+	w.isSealed(s)
 	var example Op
 	proof.ModifiesFields(&example.Value, &example.Lease)
 	w.mayCompact(s)
@@ -317,7 +350,7 @@ func (w *watcher) hasCompacted(s *State, compacted uint64) {
 //proof:loop (*State).trim 1
 func forgottenSoFar(s *State, compacted uint64, w *watcher) { w.hasCompacted(s, compacted) }
 
-// Sizes, counts and ticks may wrap around: no claim depends on them. For the
+// Sizes and counts may wrap around: no claim depends on them. For the
 // revisions and versions in these functions, the claims hold all the same.
 //
 //proof:wraps keep
@@ -334,7 +367,6 @@ func forgottenSoFar(s *State, compacted uint64, w *watcher) { w.hasCompacted(s, 
 //proof:wraps (*State).fits
 //proof:wraps (*State).leastUsage
 //proof:wraps (*State).makeRoom
-//proof:wraps (*State).pass
 //proof:wraps (*State).prepare
 //proof:wraps (*State).put
 //proof:wraps (*State).read

@@ -25,8 +25,9 @@ type contents struct {
 	// newest is the revision of the last change of any key, and sealed is that
 	// at the last Seal or Save.
 	newest, sealed uint64
-	// compacted and saved are the revisions of the last Compact and Save.
-	compacted, saved uint64
+	// compacted is the revision of the last Compact, and saved is from the last Save.
+	compacted uint64
+	saved     kvsnapshot.Header
 	// edited is the key of the last Edit.
 	edited string
 	ends   ends
@@ -35,6 +36,8 @@ type contents struct {
 // ends describes the leases that the current command has removed.
 type ends struct {
 	count uint64
+	// work is the number of those leases plus that of their keys.
+	work int
 	// isWatched says that the watched lease is among them. revision is then that
 	// of the last change before its removal.
 	isWatched bool
@@ -193,6 +196,9 @@ func (m *model) LeaseKeys(id uint64) iter.Seq[string] {
 	keys := callStorage(func() reply { return reply{keys: slices.Collect(m.indexedStorage.LeaseKeys(id))} }).keys
 	m.w.keyAt = slices.Index(keys, m.w.key)
 	listsAttached(m.w, id, keys)
+	// Only the end of a lease lists its keys.
+	endsFewKeys(m.w.stored.ends.work, len(keys))
+	m.w.stored.ends.work += 1 + len(keys)
 	// The copy tells the verifier that the list shares no memory with the state.
 	return slices.Values(append([]string(nil), keys...))
 }
@@ -223,7 +229,7 @@ func (m *model) Seal() {
 
 func (m *model) Save(h kvsnapshot.Header, usage Limits) {
 	m.w.stored.sealed = m.w.stored.newest
-	m.w.stored.saved = h.Revision
+	m.w.stored.saved = h
 	update(func() { m.indexedStorage.Save(h, usage) })
 }
 
@@ -246,7 +252,6 @@ func (m *model) Detach(id uint64, key string) {
 func (m *model) SetLease(l kvsnapshot.Lease) {
 	c := &m.w.stored
 	if l.TTL == 0 {
-		endsFewLeases(c.ends.count)
 		c.ends.count++
 	}
 	if l.ID == m.w.lease {
@@ -259,8 +264,10 @@ func (m *model) SetLease(l kvsnapshot.Lease) {
 	update(func() { m.indexedStorage.SetLease(l) })
 }
 
-//proof:axiom fewer than 2^62 leases end in one command
-func endsFewLeases(count uint64) { proof.Assert("few leases have ended", count < maxRevision) }
+//proof:axiom fewer than 2^62 leases and keys end in one command
+func endsFewKeys(work, more int) {
+	proof.Assert("few keys have ended", more < maxRevision-work)
+}
 
 // A compaction changes neither the last version of a key that exists, nor the
 // leases.

@@ -13,8 +13,9 @@ import (
 // This is the proof that a Replica passes a command to its application at most
 // once, and answers each retry with the result of that execution. This file has
 // the claims, proof_decisions.go the exact outcome of each entry,
-// proof_snapshots.go the claims about snapshots, and proof_order.go and
-// proof_steps.go what the verifier needs to show them.
+// proof_snapshots.go the claims about snapshots, proof_moments.go those about the
+// log's time and versions, and proof_order.go and proof_steps.go what the
+// verifier needs to show them.
 // docs/check/code-proofs.md explains the method.
 
 // watcher is the ghost state. It follows one command, whose session and number
@@ -34,6 +35,14 @@ type watcher struct {
 	// that the current entry evicts the session.
 	decided   Kind
 	isEvicted bool
+
+	// build is the version of the application's code, and view is its LogView or
+	// nil. asked is the index for which the view is checked. All are arbitrary.
+	build uint64
+	view  *LogView
+	asked uint64
+	// moments has the version and the time that the log has at each index.
+	moments proof.Map[uint64, moment]
 
 	saved saved
 	// encoded has the sessions of the last AppendTo.
@@ -110,6 +119,7 @@ func (w *watcher) mayExecute(index uint64, command string) {
 	c, ok := w.commandAt(index)
 	proof.Assert("the application gets the command that the log has at the index", ok && command == c.Data)
 	proof.Assert("a command is applied at most once", w.executed == 0 || !w.isAttempt(index))
+	proof.Assert("the application's view has the log's time and version at the command", index != w.asked || w.isShown())
 }
 
 func setResults(calls []Call, w *watcher) {
@@ -130,15 +140,18 @@ func (w *watcher) isApp(app StateMachine) bool {
 
 //proof:initial NewReplica
 func replicaStarts(app StateMachine, limits Limits, w *watcher) (*Replica, error) {
-	proof.Assume("the application only returns results or an error: it does not call the replica, or keep a batch", w.isApp(app))
+	proof.Assume("the application only returns results or an error: it does not call the replica, keep a batch, or change its `LogView`", w.isApp(app))
 	w.executed = 0
 	w.model = model{limits: limits, uses: uses{used: w.model.used}}
+	definesMoment(0, w)
 	return NewReplica(app, limits)
 }
 
 //proof:transition (*Replica).Pass
 func replicaPasses(r *Replica, index uint64, w *watcher) {
 	proof.Assume(inOrder, r.broken == nil && r.applied < maxIndex && index == r.applied+1)
+	proof.Assume("the log has no data at an index that the host gives to `Pass`", w.decoded(w.log(index)).tag == 0)
+	definesMoment(index, w)
 	wasOver := w.isOver(r)
 	r.Pass(index)
 	w.model.index = index
@@ -289,6 +302,7 @@ func invariant(r *Replica, w *watcher) {
 		return
 	}
 	w.hasSessions(r)
+	w.isCurrent(r)
 }
 
 // hasSessions is the part of the invariant that a snapshot carries.

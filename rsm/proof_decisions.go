@@ -107,6 +107,7 @@ func (w *watcher) agreesWithModel(r *Replica, first uint64) {
 	s, m := r.sessions, &w.model
 	mine := s.byID[w.session]
 	proof.Assert("the limits and the time depend only on the log", s.limits == m.limits && r.applied == m.index && s.time == m.time)
+	proof.Assert("the log alone decides its time and the active version", momentOf(s) == w.moments(r.applied))
 	proof.Assert("the log alone decides when a session ends", (mine != nil) == m.exists)
 	proof.Assert("a session depends only on the log", mine == nil || mine.active == m.active && mine.acknowledged == m.acknowledged && m.active <= m.time)
 	proof.Assert("the log alone decides whether a command is executed", (first != 0) == m.isExecuted)

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -33,9 +34,16 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 		}
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			for _, c := range commands {
-				w := newWatcher(log, c, random)
-				calls.Run(t, func() { replay(t, random, log, (*plainApp)(w), w) })
-				calls.Run(t, func() { replay(t, random, log, (*batchApp)(w), w) })
+				for _, batches := range []bool{false, true} {
+					// A run erases the entries that it passes.
+					log := slices.Clone(log)
+					w := newWatcher(log, c, random)
+					var app StateMachine = (*plainApp)(w)
+					if batches {
+						app = (*batchApp)(w)
+					}
+					calls.Run(t, func() { replay(t, random, log, app, w) })
+				}
 			}
 		})
 	}
@@ -55,7 +63,7 @@ func clientsLog(t *testing.T, random *rand.Rand) (log []string, commands []Comma
 		case choice == 0 || len(clients) == 0:
 			sent = append(sent, Register{Now: now})
 		case choice == 1:
-			sent = append(sent, RequireVersion{})
+			sent = append(sent, RequireVersion{Version: random.Uint64N(3)})
 		case choice < 10:
 			c := clients[max(0, len(clients)-1-random.IntN(3))]
 			if seq, err := c.Begin(fmt.Sprint("command ", now)); err == nil {
@@ -80,9 +88,11 @@ func clientsLog(t *testing.T, random *rand.Rand) (log []string, commands []Comma
 
 func newWatcher(log []string, c Command, random *rand.Rand) *watcher {
 	failsAt := random.Uint64N(10 * uint64(len(log)))
-	return &watcher{
+	w := &watcher{
 		session: c.Session,
 		seq:     c.Seq,
+		build:   1 + random.Uint64N(8), // some builds are outdated
+		view:    []*LogView{nil, {}, {}}[random.IntN(3)],
 		model:   model{uses: uses{used: func(uint64) uint64 { return 0 }}},
 		log:     func(index uint64) string { return log[index] },
 		results: func(index uint64) string { return fmt.Sprint("result ", index) },
@@ -92,7 +102,18 @@ func newWatcher(log []string, c Command, random *rand.Rand) *watcher {
 			return decoding{tag, e}
 		},
 	}
+	w.moments = func(last uint64) (m moment) {
+		for index := range last {
+			m = w.momentAfter(m, index+1)
+		}
+		return m
+	}
+	return w
 }
+
+// In the proof, the contract of private.VersionOf does this.
+func (a *plainApp) ApplicationVersion() uint64 { return a.build }
+func (a *batchApp) ApplicationVersion() uint64 { return a.build }
 
 // replay applies a log in random batches.
 func replay(t *testing.T, random *rand.Rand, log []string, app StateMachine, w *watcher) {
@@ -103,8 +124,10 @@ func replay(t *testing.T, random *rand.Rand, log []string, app StateMachine, w *
 	r = resumed(t, db, app)
 	for r.broken == nil && r.applied+1 < uint64(len(log)) {
 		invariant(r, w)
+		w.asked = r.applied + 1 + random.Uint64N(3)
 		switch random.IntN(20) {
 		case 0:
+			log[r.applied+1] = ""
 			replicaPasses(r, r.applied+1, w)
 		case 1:
 			require.NoError(t, r.Commit())
@@ -114,9 +137,11 @@ func replay(t *testing.T, random *rand.Rand, log []string, app StateMachine, w *
 		case 3:
 			replicaReportsExpiry(r, private.Key{}, w.session, w)
 			replicaReportsResult(r, private.Key{}, w.session, w.seq, w)
+			replicaReportsTime(r, w)
+			replicaReportsVersion(r, w)
 		case 4:
-			// Apply panics if the application fails.
-			if index := r.applied + 1; !w.fails(index) {
+			// Apply panics if the application fails, or is outdated.
+			if index := r.applied + 1; !w.fails(index) && w.moments(index).version <= w.build {
 				w.position = 0
 				followBatch(r, []Logged{{Index: index, Data: log[index]}}, w)
 				replicaAppliesOne(r, index, log[index], w)
@@ -190,6 +215,7 @@ type database struct {
 func (*database) ApplyBatch([]Call) error             { panic("the commands go to the watcher") }
 func (*database) Snapshot() io.WriterTo               { return strings.NewReader("") }
 func (*database) Sync() error                         { return nil }
+func (*database) ApplicationVersion() uint64          { return math.MaxUint64 }
 func (d *database) Record(key uint32) (string, error) { return d.records[key], nil }
 
 func (*database) Restore(r io.Reader) error {

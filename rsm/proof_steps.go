@@ -26,11 +26,14 @@ func appliesBatch(r *Replica, entries []Logged, w *watcher) {
 	proof.ModifiesAll(map[uint64]*session(nil), (*session)(nil), []result(nil), []Call(nil), []int(nil))
 	proof.Assert("the batch continues the log", r != nil && w != nil && w.waitsAt == -1 && w.isNext(r, entries))
 	invariant(r, w)
+	proof.Assert("the view has the moment of each entry", w.isShownIn(r.applied, len(entries)))
 	proof.Modifies(&r.applied, r.sessions, r.pending, entries)
 	proof.Modifies(&w.executed, &w.waitsAt, &w.model, &w.decided, &w.isEvicted)
 	base, wasOver := r.applied, w.isOver(r)
 	if err := r.applyBatch(entries); err != nil {
 		proof.Assert("a failed batch keeps the table and its limits", r.sessions.byID != nil && r.sessions.limits == w.model.limits)
+		_, mayFail := r.app.(*batchApp)
+		proof.Assert("only an outdated build or a Batcher stops a replica", mayFail || w.moments(r.applied).version > w.build)
 		return
 	}
 	proof.Separately(func() {
@@ -78,6 +81,7 @@ func (w *watcher) hasSeen(r *Replica, entries []Logged, done int) {
 	}
 	w.isRemembered(r, first)
 	w.agreesWithModel(r, first)
+	w.isCurrent(r)
 	w.namesSession(entries[:done])
 	w.hasDecidedIn(entries[:done])
 	if e, ok := w.attemptIn(entries[:done]); ok {
@@ -102,6 +106,7 @@ func (w *watcher) first(r *Replica) uint64 {
 //proof:around (*Sessions).Apply
 func appliesEntry(s *Sessions, index uint64, data string, app Applier, r *Replica, i int, w *watcher) {
 	before := w.first(r)
+	definesMoment(index, w)
 	o := s.Apply(index, data, app)
 	first := w.first(r)
 	proof.Assert("only the first attempt is let through", first == before || before == 0 && first == index)
@@ -258,11 +263,11 @@ func encodesCommand(c Command, b []byte) {
 	c.AppendTo(b)
 }
 
-//proof:trusted private.VersionOf it has no effects
-func readsVersion(app any) { private.VersionOf(app) }
-
-//proof:trusted showLog it changes only the application's `LogView`
-func showsLog(app StateMachine, s *Sessions, entries []Logged) { showLog(app, s, entries) }
+//proof:trusted private.VersionOf it has no effects, and always returns the same version
+func readsVersion(app any, w *watcher) {
+	version := private.VersionOf(app)
+	proof.Assert("the version is that of the build", version == w.build)
+}
 
 //proof:trusted errors.Join it has no effects
 func joinsErrors(all ...error) { _ = errors.Join(all...) }
