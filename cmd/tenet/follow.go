@@ -81,7 +81,11 @@ func (f *checkFlags) runFollow(command *cobra.Command, paths []string) error {
 	case checker == nil:
 		r.Verdict = engine.Undecided.String()
 	default:
-		r.fillStatus(checker.Status())
+		m, err := f.newModel(r)
+		if err != nil {
+			return err
+		}
+		r.fillStatus(checker.Status(), m, f.model.chosenReadings())
 	}
 	if cause := context.Cause(ctx); cause != nil && r.Verdict != engine.Invalid.String() {
 		r.Why = "no violation so far; " + causeOf(cause).Error()
@@ -186,23 +190,38 @@ func (r independentEvents) Read() (history.Event, error) {
 }
 
 // fillStatus sets the fields of the report from the status of a follow.Checker.
-func (r *report) fillStatus(s follow.Status) {
+// given and readings are what the user has stated.
+func (r *report) fillStatus(s follow.Status, given model.Model, readings history.Readings) {
 	r.Verdict, r.Why, r.Init = s.Outcome.String(), s.Why, s.InitWhy
 	r.Operations, r.Objects, r.Ignored, r.Engine = int(s.Operations), s.Objects, int(s.Ignored), streamEngine
 	r.assume(s.Assumptions)
 	switch {
 	case len(s.Violations) > 0:
 		r.Reason = s.Violations[0].Sentence
-		r.violation(s.Model, s.Violations[0])
+		r.violation(s.Violations[0])
+		if s.Violations[0].Complete {
+			r.certifyRecent(s.Model)
+		}
 	case len(s.Doubts) > 0:
-		r.violation(s.Model, s.Doubts[0])
+		r.violation(s.Doubts[0])
+		if s.Doubts[0].Complete && restsOnNoGuess(given, *s.Doubts[0].Recent, readings) {
+			r.certifyRecent(s.Model)
+		}
 	}
+}
+
+// restsOnNoGuess reports whether h is a violation under what the user has stated.
+// certifyRecent cannot tell, because it takes the initial state of the model as given.
+func restsOnNoGuess(given model.Model, h history.History, readings history.Readings) bool {
+	h.Readings = readings
+	v, err := linearizability.Check(context.Background(), given, &h, linearizability.Options{Timeout: recentTime, Memory: -1, NoExplanation: true})
+	return err == nil && v.Outcome == engine.Invalid
 }
 
 const streamEngine = "stream"
 
 // violation adds the latest operations before a violation to the report.
-func (r *report) violation(m model.Model, v *follow.Violation) {
+func (r *report) violation(v *follow.Violation) {
 	r.States, r.history = v.States, v.Recent
 	if v.Key != history.Nil {
 		r.Key = v.Key.String()
@@ -213,9 +232,6 @@ func (r *report) violation(m model.Model, v *follow.Violation) {
 			r.earliest = int32(i)
 		}
 	}
-	if v.Complete {
-		r.certifyRecent(m)
-	}
 }
 
 // recentTime is the time limit for explaining a violation that was found
@@ -224,7 +240,8 @@ const recentTime = 20 * time.Second
 
 // certifyRecent checks the latest operations as a history of their own, to
 // explain and certify the violation like any other. It is called if these are
-// all operations of the object. The verdict does not depend on it.
+// all operations of the object. It can turn a doubt into a violation, but never
+// withdraws one.
 func (r *report) certifyRecent(m model.Model) {
 	r.history.Readings = "defaults" // the checker has compared the others
 	v, err := linearizability.Check(context.Background(), m, r.history, linearizability.Options{Timeout: recentTime, Memory: -1})

@@ -113,6 +113,30 @@ func TestInitialValueRuleOfLongStreams(t *testing.T) {
 	})
 }
 
+// The command has all operations of a short stream, and checks them again to explain
+// a doubt. That check must not assume a new store.
+func TestShortStreamsOfUsedStores(t *testing.T) {
+	call := func(f, argument, result string) string {
+		const event = "{:process 0, :type :%s, :f :%s, :value %s}\n"
+		return fmt.Sprintf(event, "invoke", f, argument) + fmt.Sprintf(event, "ok", f, result)
+	}
+	var cases []verdictCase
+	for name, events := range map[string]string{
+		"queue":   call("enqueue", "1", "1") + call("dequeue", "nil", "90"),
+		"set":     call("add", "1", "1") + call("contains", "2", "true"),
+		"mutex":   call("release", "nil", "nil"),
+		"counter": call("add", "1", "1") + call("read", "nil", "1001"),
+	} {
+		flags := "--follow -m " + name
+		cases = append(cases,
+			verdictCase{name, events, flags, exitUndecided, []string{"initial=inferred"}},
+			verdictCase{name + " in use", events, flags + " --reading initial=inferred", exitHolds, nil},
+			verdictCase{name + " that was new", events, flags + " --reading initial=default", exitViolated, nil},
+		)
+	}
+	runVerdicts(t, cases)
+}
+
 func TestKeysInArgumentsAndFields(t *testing.T) {
 	nested := func(argument, result string) string {
 		return `[{"op":"put","input":{"key":"p","value":"v1"},"result":null,"start":1.5,"end":1.7},
