@@ -27,15 +27,26 @@ func checkReadings(ctx context.Context, h *history.History, level isolation.Leve
 	}
 	v.Assumptions = a.Assumptions(usual)
 	others := map[account.Answers]*Verdict{}
+	doubts := make([]string, len(v.Levels))
 	for i := range v.Levels {
-		v.doubt(i, a.Compare(v.Levels[i].Outcome, func(answers account.Answers) (engine.Outcome, error) {
+		doubts[i] = a.Compare(v.Levels[i].Outcome, func(answers account.Answers) (engine.Outcome, error) {
 			if others[answers] == nil {
 				if others[answers], err = checkReading(ctx, a, a.Read(h, answers), level, o); err != nil {
 					return engine.Undecided, err
 				}
 			}
 			return others[answers].Levels[i].Outcome, nil
-		}))
+		})
+	}
+	// The default reading blames the first reads of a used store, which may be right.
+	// The other one has the anomalies that remain from any start.
+	inUse := usual.Answers.IfInUse()
+	if used := others[inUse]; used != nil && used.Outcome == engine.Invalid {
+		v = used
+		v.Assumptions = a.Assumptions(account.Reading{Answers: inUse})
+	}
+	for i, why := range doubts {
+		v.doubt(i, why)
 	}
 	return v, nil
 }
@@ -85,15 +96,25 @@ func checkOperationReadings(ctx context.Context, h *history.History, o Operation
 		}
 	}
 	v.assumptions = new(a.Assumptions(usual))
+	var used *OperationsVerdict
 	why := a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
 		other, err := checkOperations(ctx, a, a.Read(h, answers), o)
 		if err != nil {
 			return engine.Undecided, err
 		}
+		if answers == usual.Answers.IfInUse() {
+			used = other
+			used.assumptions = new(a.Assumptions(account.Reading{Answers: answers}))
+		}
 		return other.Outcome, nil
 	})
 	if why != "" {
 		v.Outcome, v.Violation, v.Why = engine.Undecided, nil, why
+		return v, nil
+	}
+	// As in checkReadings, a first read of a used store is not the violation.
+	if used != nil {
+		return used, nil
 	}
 	return v, nil
 }

@@ -78,6 +78,17 @@ func (a *Account) askAboutUse(finding string, others []string) string {
 	return fmt.Sprintf("the history is %s; pass %s if it starts empty, or %s if it was in use (in Go, model.Options or history.Readings)", finding, ifNew, ifUsed)
 }
 
+// DoubtOther returns the question for a history that is valid by default, and with
+// other answers only from the initial state that state describes. Its flags answer both
+// questions at once.
+func (a *Account) DoubtOther(answers Answers, state string) string {
+	usual := a.Default()
+	flag := answers.flag(usual)
+	return fmt.Sprintf("the history is valid with %s; if %s, it is valid only if %s: "+
+		"then pass %s,initial=default if it starts empty, or %s,initial=inferred if it was in use (in Go, history.Readings)",
+		usual.flag(answers), answers.meaning(usual), state, flag, flag)
+}
+
 // FoundOld is for a check of transactions, which has no model. It raises the question
 // whether the store was in use, because op has read a value that nothing wrote. If all
 // keys may have started with one value, common is that value, and otherwise nil.
@@ -89,6 +100,12 @@ func (a *Account) FoundOld(op history.Operation, common history.Value) {
 
 // InUse reports whether the answers of a check of transactions allow for a used store.
 func (answers Answers) InUse() bool { return answers[initial] == "inferred" }
+
+// IfInUse returns the same answers for a used store.
+func (answers Answers) IfInUse() Answers {
+	answers[initial] = "inferred"
+	return answers
+}
 
 // Settled returns the user's readings, with these answers to all questions but "initial".
 func (a *Account) Settled(answers Answers) history.Readings {

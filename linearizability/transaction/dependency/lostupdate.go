@@ -60,6 +60,11 @@ func lost(e *execution.Execution, findings *proof.Findings, a, b update) {
 	}
 	h, ta, tb := e.History, e.Txns[a.node], e.Txns[b.node]
 	places := []proof.Place{{Txn: ta, Op: a.read}, {Txn: ta, Op: a.write}, {Txn: tb, Op: b.read}, {Txn: tb, Op: b.write}}
-	findings.Addf(isolation.LostUpdate, places, "%s and %s did %s both, and then %s and %s: one of them lost what the other wrote",
-		h.Name(ta), h.Name(tb), h.FormatOp(ta, a.read), h.FormatOp(ta, a.write), h.FormatOp(tb, b.write))
+	both := "did " + h.FormatOp(ta, a.read) + " both"
+	// FormatOp prints every initial value as nil, also an account's 100.
+	if read := h.Txns[ta].Ops[a.read]; h.Model == txn.Registers && read.Version == txn.Initial {
+		both = "both read the initial value of key " + h.Keys[read.Key].String()
+	}
+	findings.Addf(isolation.LostUpdate, places, "%s and %s %s, and then %s and %s: one of them lost what the other wrote",
+		h.Name(ta), h.Name(tb), both, h.FormatOp(ta, a.write), h.FormatOp(tb, b.write))
 }
