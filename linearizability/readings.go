@@ -36,9 +36,7 @@ func checkReadings(ctx context.Context, m model.Model, h *history.History, o Opt
 	}
 	c.assume(v)
 	outcome := v.Outcome
-	v.doubt(a.Compare(outcome, func(answers account.Answers) (engine.Outcome, error) {
-		return c.outcomeOfOther(ctx, answers, outcome)
-	}))
+	v.doubt(c.compare(ctx, outcome))
 	// Another initial value helps neither a search that reached a limit, nor a
 	// history that the default explains.
 	if outcome == engine.Undecided || v.Vacuous() || v.Outcome == engine.Valid && usual.InitWhy == "" {
@@ -88,6 +86,33 @@ func (c *readings) checkDefault(ctx context.Context) (account.Reading, *Verdict,
 		v, err = checkInUse(ctx, v, usual, c.options)
 	}
 	return usual, v, err
+}
+
+// compare returns the question that another reading raises about the outcome of the
+// default one, or "".
+func (c *readings) compare(ctx context.Context, usual engine.Outcome) string {
+	a := c.account
+	var refuted *account.Answers
+	why := a.Compare(usual, func(answers account.Answers) (engine.Outcome, error) {
+		other, err := c.outcomeOfOther(ctx, answers, usual)
+		if err == nil && usual == engine.Valid && other == engine.Invalid {
+			refuted = &answers
+		}
+		return other, err
+	})
+	if refuted == nil || !a.MayBeInUse() || !a.AllowsUse(*refuted) {
+		return why
+	}
+	// If a used store explains that reading, its flag alone leads to a second question.
+	r := a.Read(c.prepared, *refuted)
+	other, err := checkReading(ctx, r, c.quietly())
+	if err == nil {
+		other, err = checkInUse(ctx, other, r, c.quietly())
+	}
+	if err != nil || other.Outcome != engine.Valid {
+		return why
+	}
+	return a.DoubtOther(*refuted, other.InitWhy)
 }
 
 // outcomeOfOther decides another reading than the default one, whose outcome is usual.
