@@ -90,7 +90,13 @@ func (s *starts) choose(ctx context.Context, ops []int32, v *Verdict) error {
 		}
 	}
 	if blind := prologue.Blind(r.Model, r.History.Operations); blind != nil {
-		if outcome, err := s.outcome(ctx, r, &history.History{Operations: blind}); err != nil || outcome == engine.Invalid {
+		h := &history.History{Operations: blind}
+		// A later violation is no reason to keep v, which may blame healthy operations
+		// for a wrong initial value.
+		if v != nil && v.Explanation != nil {
+			h = until(h, v.History.Operations[v.Explanation.Earliest].Return)
+		}
+		if outcome, err := s.outcome(ctx, r, h); err != nil || outcome == engine.Invalid {
 			return err
 		}
 	}
