@@ -14,7 +14,8 @@ import (
 // issues tokens that only rise. This file has the claims, proof_decisions.go the
 // exact outcome of each command, and proof_waiters.go how the queues change.
 // proof_requests.go and proof_steps.go have what the verifier needs to show them.
-// docs/check/code-proofs.md explains the method.
+// proof_lease.go and proof_guard.go are about the clients, and proof_restore.go
+// about snapshots. docs/check/code-proofs.md explains the method.
 
 // watcher is the ghost state. It follows one lock, and one holder that the lock
 // may have. Both are arbitrary, so the theorems hold for all.
@@ -108,6 +109,7 @@ func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 	isMisused := w.isMisusedBy(c.Op, mine)
 	w.follow(t, mine)
 	w.begin(t, expires || w.isGivenUpBy(c.Op))
+	was := w.viewOf(t).with(mine)
 
 	result := t.Apply(index, command)
 
@@ -148,6 +150,7 @@ func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 			proof.Assert("RenewAll renews each of its sessions that lives", mine.renewed == t.tick)
 		}
 	})
+	proof.Separately(func() { w.changesAsAllowed(t, was, c) })
 	return result
 }
 

@@ -38,6 +38,8 @@ func decides(t *Table, c Command, mine *session, expires bool, w *watcher) {
 	before := proof.Now()
 	inDetail := false // the verifier binds it to the parameter of grantsToWaiters
 	_ = inDetail
+	isRestoring := false // and this to those of findsRequest and listsRequest
+	_ = isRestoring
 
 	t.apply(c)
 

@@ -60,21 +60,25 @@ func areSorted(listed []place) {
 	})
 }
 
-// This is the call in acquire.
+// This is the call in acquire, and in readRequest.
 //
 //proof:contract slices.Insert
-func listsRequest(old []place, at int, more []place, s *session, w *watcher) {
+func listsRequest(old []place, at int, more []place, s *session, isRestoring bool, w *watcher) {
 	proof.Assert("the arguments are valid", s != nil && w != nil && 0 <= at && at <= len(old) && len(more) == 1)
 	before, added, wasListed := proof.Now(), more[0], w.isListedIn(old)
-	isWatched := s.id == w.holder.session
+	isInPlace := (at == 0 || old[at-1].number < added.number) && (at == len(old) || added.number < old[at].number)
+	// readRequest also lists a duplicate, after it has rejected the snapshot.
+	isWatched := s.id == w.holder.session && (isInPlace || !isRestoring)
 	if isWatched {
 		areSorted(old)
-		proof.Assert("a request is listed in its place",
-			(at == 0 || old[at-1].number < added.number) && (at == len(old) || added.number < old[at].number))
+		proof.Assert("a request is listed in its place", isInPlace)
 	}
 	proof.Modifies(old)
 	all := slices.Insert(old, at, more...)
 	proof.Assert("the requests stay in their memory, or get new memory", proof.Same(all[:0], old[:0]) || proof.Fresh(before, all))
+	if isRestoring {
+		proof.Assert("the request is listed", len(all) == len(old)+1 && all[at] == added)
+	}
 	if isWatched {
 		proof.Separately(func() { areSorted(all) })
 		assertAside("only one request is listed", !w.isListedIn(all) || wasListed || added == place{w.holder.number, w.name})
@@ -125,11 +129,11 @@ func (w *watcher) hasQueue(t *Table, session uint64, p place) {
 //proof:axiom the lock of any request has a queue, as it is proved for an arbitrary request
 func holdsForOtherRequests(q *queue) { proof.Assert("there is a queue", q != nil) }
 
-// Acquire and Release use the queue of the request that they find.
+// Acquire and Release use the queue of the request that they find. Restore does not.
 //
 //proof:around (*session).find
-func findsRequest(s *session, number uint64, t *Table, w *watcher) {
-	if at, found := s.find(number); found {
+func findsRequest(s *session, number uint64, t *Table, isRestoring bool, w *watcher) {
+	if at, found := s.find(number); found && !isRestoring {
 		w.hasQueue(t, s.id, s.requests[at])
 	}
 }

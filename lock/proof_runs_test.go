@@ -15,11 +15,12 @@ import (
 
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // The steps of the proof run on random logs, once for each holder that a log has.
 // Between commands, a restored snapshot replaces the table, and must keep the
-// invariant too.
+// invariant too. The theorems of Lease and Guard have runs of their own.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	calls := &prooftest.Calls{Strings: names}
 	logs := rapid.Custom(func(t *rapid.T) []string {
@@ -40,6 +41,9 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 			}
 		})
 	}
+	t.Run("Span", rapid.MakeCheck(checkSpan))
+	t.Run("Lease", func(t *testing.T) { runLeases(t, calls) })
+	t.Run("Guard", func(t *testing.T) { runGuard(t, calls) })
 	calls.Check(t)
 }
 
@@ -88,6 +92,7 @@ func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
 		w.live = w.sessionIn(table) // as decides does
 		invariant(table, w)
 		if random.IntN(10) == 0 {
+			restoreInParts(t, table, w)
 			restored := NewTable()
 			require.NoError(t, restored.Restore(bytes.NewReader(written(t, table))))
 			table = restored
@@ -99,6 +104,30 @@ func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
 			listsLocks(table, w)
 			tableRenumbers(table, "backup", time.Unix(1, 0), w)
 		}
+	}
+}
+
+// restoreInParts runs the theorems about Restore on the sessions of a table, and on
+// the holders of the watched lock.
+func restoreInParts(t *testing.T, table *Table, w *watcher) {
+	saved := []uint64{uint64(len(table.sessions))}
+	for _, s := range table.sessions {
+		isLast := uint64(0)
+		if s.last {
+			isLast = 1
+		}
+		saved = append(saved, s.id, s.ttl, s.renewed, isLast)
+	}
+	valueAt := func(i int) uint64 { return saved[i] }
+	r := wire.NewReader(wire.AppendUints(nil, saved...))
+	restored := restoresSessions(r, table.tick, table.last, valueAt)
+	require.NoError(t, r.End())
+
+	for _, h := range w.holders(table) {
+		saved = []uint64{h.session, h.number, h.limit, uint64(h.grant.Token), h.grant.Permit}
+		r = wire.NewReader(wire.AppendString(wire.AppendUints(nil, saved...), h.note))
+		restoresRequest(restored, r, w.name, valueAt, w)
+		require.NoError(t, r.End())
 	}
 }
 
