@@ -1,4 +1,4 @@
-package quorum
+package quorum_test
 
 import (
 	"strings"
@@ -7,23 +7,24 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/quorum"
 )
 
 // TestEncodings: these bytes are on disks.
 func TestEncodings(t *testing.T) {
-	made := func(s System, err error) System {
+	made := func(s quorum.System, err error) quorum.System {
 		require.NoError(t, err)
 		return s
 	}
-	for encoded, s := range map[string]System{
-		"\x01\x03\x01\x02\x03":             made(Majority(3, 1, 2)),
-		"\x02\x02\x01\x02\x01\xac\x02":     made(Flexible(2, 1, 300, 1)),
-		"\x03\x03\x02\x02\x04\x05\x01\x03": made(Weighted(3, 2, Member{5, 3}, Member{4, 1})),
-		"\x04\x02\x02\x01\x02\x01\x03":     made(Grid([]machine.NodeID{1, 2}, []machine.NodeID{3})),
-		"\x05\x01\x01\x01\x01\x01\x02":     made(Joint(made(Majority(1)), made(Majority(2)))),
+	for encoded, s := range map[string]quorum.System{
+		"\x01\x03\x01\x02\x03":             made(quorum.Majority(3, 1, 2)),
+		"\x02\x02\x01\x02\x01\xac\x02":     made(quorum.Flexible(2, 1, 300, 1)),
+		"\x03\x03\x02\x02\x04\x05\x01\x03": made(quorum.Weighted(3, 2, quorum.Member{5, 3}, quorum.Member{4, 1})),
+		"\x04\x02\x02\x01\x02\x01\x03":     made(quorum.Grid([]machine.NodeID{1, 2}, []machine.NodeID{3})),
+		"\x05\x01\x01\x01\x01\x01\x02":     made(quorum.Joint(made(quorum.Majority(1)), made(quorum.Majority(2)))),
 	} {
 		require.Equal(t, encoded, s.Encode())
-		require.Equal(t, s, made(Decode(encoded)))
+		require.Equal(t, s, made(quorum.Decode(encoded)))
 	}
 }
 
@@ -37,9 +38,9 @@ func TestBadEncodingsAreRefused(t *testing.T) {
 		"\x01\x01\x01\x00":            "expected exactly the canonical encoding",
 		strings.Repeat("\x05", 1<<20): "more than 64 systems are joined",
 	} {
-		_, err := Decode(encoded)
+		_, err := quorum.Decode(encoded)
 		require.ErrorContains(t, err, want)
 	}
-	_, err := Decode("\x02\x01\x01\x02\x01\x02")
-	require.ErrorAs(t, err, new(*DisjointError))
+	_, err := quorum.Decode("\x02\x01\x01\x02\x01\x02")
+	require.ErrorAs(t, err, new(*quorum.DisjointError))
 }

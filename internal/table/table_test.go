@@ -1,4 +1,4 @@
-package table
+package table_test
 
 import (
 	"fmt"
@@ -9,11 +9,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/table"
 )
 
 // read returns the header and the rows, or the error.
 func read(in io.Reader) string {
-	r, err := NewReader(in, Named("time", "node", "date"))
+	r, err := table.NewReader(in, table.Named("time", "node", "date"))
 	if err != nil {
 		return err.Error()
 	}
@@ -53,9 +55,9 @@ func TestRows(t *testing.T) {
 }
 
 func TestLongLineIsRejectedEarly(t *testing.T) {
-	in := strings.NewReader("0\n" + strings.Repeat("1", 4*MaxLine))
+	in := strings.NewReader("0\n" + strings.Repeat("1", 4*table.MaxLine))
 	require.Contains(t, read(in), "line 2: longer than 1 MiB")
-	require.Greater(t, in.Len(), 2*MaxLine)
+	require.Greater(t, in.Len(), 2*table.MaxLine)
 }
 
 func TestTimes(t *testing.T) {
@@ -75,9 +77,9 @@ func TestTimes(t *testing.T) {
 		"01/02/2026":                  "--time-format",
 		"2026-03-02T00:00:00Z\n2026-03-02T00:00:01": "in all rows or in none",
 	} {
-		r, err := NewReader(strings.NewReader("time\n"+text), Named("time", "time_ms"))
+		r, err := table.NewReader(strings.NewReader("time\n"+text), table.Named("time", "time_ms"))
 		require.NoError(t, err)
-		times, got := r.Times(0, Times{}), ""
+		times, got := r.Times(0, table.Times{}), ""
 		for _, row := range r.Sample {
 			at, err := times.Parse(row.Cell(0))
 			if got = at.UTC().Format(time.RFC3339Nano); err != nil {

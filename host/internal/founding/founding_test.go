@@ -1,4 +1,4 @@
-package founding
+package founding_test
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/internal/founding"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/internal/node"
@@ -36,8 +37,8 @@ func clientOf(self machine.NodeID, nodes map[string]*survey.Description) survey.
 	}}
 }
 
-func startOf(c node.Config) Start {
-	return Start{Node: c, Dir: disktest.New(1).Folder(), Reserve: func() error { return nil }}
+func startOf(c node.Config) founding.Start {
+	return founding.Start{Node: c, Dir: disktest.New(1).Folder(), Reserve: func() error { return nil }}
 }
 
 func TestWhatARestartMayChange(t *testing.T) {
@@ -77,7 +78,7 @@ func TestJoin(t *testing.T) {
 	}{
 		"a new ID":    {&survey.Description{Nodes: initial, DirectoryIDs: table{1: "a"}}, nil},
 		"a used ID":   {&survey.Description{Nodes: initial, DirectoryIDs: table{1: "a", 2: "b"}}, clusterid.ErrUsedID},
-		"no response": {nil, ErrNoResponse},
+		"no response": {nil, founding.ErrNoResponse},
 	} {
 		s := startOf(node.Config{ID: 2, Cluster: "test", Dynamic: true, Join: true, Peers: table{1: "one:1"}})
 		s.Client = clientOf(2, map[string]*survey.Description{"one:1": c.peer})

@@ -1,4 +1,4 @@
-package message
+package message_test
 
 import (
 	"strings"
@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/rsm"
@@ -17,20 +18,27 @@ import (
 func TestAnOlderNodeGetsABatchAsSingleForwards(t *testing.T) {
 	now := time.Now()
 	b := &proposal.Batch{Entries: []string{"a", "b"}, Deadlines: []time.Time{{}, now.Add(time.Second)}}
-	require.Equal(t, []machine.Data{Forward{ID: 8, Entry: "a", Timed: true}, Forward{ID: 9, Entry: "b", Timed: true, Timeout: time.Second}},
-		Forwards(now, 8, b, route.Timeouts, ""))
-	all := Forwards(now, 8, b, route.Timeouts|route.Batches, "")
+	require.Equal(t, []machine.Data{message.Forward{ID: 8, Entry: "a", Timed: true}, message.Forward{ID: 9, Entry: "b", Timed: true, Timeout: time.Second}},
+		message.Forwards(now, 8, b, route.Timeouts, ""))
+	all := message.Forwards(now, 8, b, route.Timeouts|route.Batches, "")
 	require.Len(t, all, 1)
-	m, err := Decode(all[0].AppendTo(nil))
+	m, err := message.Decode(all[0].AppendTo(nil))
 	require.NoError(t, err)
-	require.Equal(t, b.Deadlines, m.(ForwardBatch).Batch(now, nil).Deadlines)
+	require.Equal(t, b.Deadlines, m.(message.ForwardBatch).Batch(now, nil).Deadlines)
 }
+
+// These are the limits of batch.go.
+const (
+	forwardBytes  = 8 << 10
+	responseBytes = 64 << 10
+	maxBatchBytes = 2 * proposal.MaxBytes
+)
 
 func TestALargeBatchIsForwardedInParts(t *testing.T) {
 	half := string(make([]byte, forwardBytes/2))
 	b := &proposal.Batch{Entries: []string{half, half, "c"}, Deadlines: make([]time.Time, 3)}
-	require.Equal(t, []machine.Data{ForwardBatch{8, b.Entries[:2], make([]time.Duration, 2)}, ForwardBatch{10, b.Entries[2:], make([]time.Duration, 1)}},
-		Forwards(time.Now(), 8, b, route.Batches, ""))
+	require.Equal(t, []machine.Data{message.ForwardBatch{8, b.Entries[:2], make([]time.Duration, 2)}, message.ForwardBatch{10, b.Entries[2:], make([]time.Duration, 1)}},
+		message.Forwards(time.Now(), 8, b, route.Batches, ""))
 }
 
 func TestOnlyACallWithADeadlineIsForwardedWhole(t *testing.T) {
@@ -52,8 +60,8 @@ func TestOnlyACallWithADeadlineIsForwardedWhole(t *testing.T) {
 			Continues: test.continues,
 		}
 		var sizes []int
-		for _, m := range Forwards(now, 8, b, route.Batches, "") {
-			sizes = append(sizes, len(m.(ForwardBatch).Entries))
+		for _, m := range message.Forwards(now, 8, b, route.Batches, "") {
+			sizes = append(sizes, len(m.(message.ForwardBatch).Entries))
 		}
 		require.Equal(t, test.sizes, sizes, test.name)
 	}
@@ -62,24 +70,24 @@ func TestOnlyACallWithADeadlineIsForwardedWhole(t *testing.T) {
 func TestANodeThatMayHaveRestartedGetsSingleResponses(t *testing.T) {
 	var reconnects atomic.Uint64
 	var sent []machine.Data
-	respond := Responder(&reconnects, func(m machine.Data) { sent = append(sent, m) })
+	respond := message.Responder(&reconnects, func(m machine.Data) { sent = append(sent, m) })
 	outcomes := []rsm.Outcome{{Result: "a"}, {Result: "b"}}
-	respond(ResponseBatch{8, outcomes})
+	respond(message.ResponseBatch{8, outcomes})
 	reconnects.Add(1)
-	respond(ResponseBatch{10, outcomes})
-	require.Equal(t, []machine.Data{ResponseBatch{8, outcomes}, Response{10, outcomes[0]}, Response{11, outcomes[1]}}, sent)
+	respond(message.ResponseBatch{10, outcomes})
+	require.Equal(t, []machine.Data{message.ResponseBatch{8, outcomes}, message.Response{10, outcomes[0]}, message.Response{11, outcomes[1]}}, sent)
 }
 
 func TestLargeResultsOfABatchGoInSeveralMessages(t *testing.T) {
-	var sent []ResponseBatch
+	var sent []message.ResponseBatch
 	outcomes := []rsm.Outcome{{}, {Result: strings.Repeat("x", responseBytes)}, {}}
-	ForwardBatch{ID: 8, Entries: make([]string, 4)}.Batch(time.Time{}, func(a ResponseBatch) { sent = append(sent, a) }).Settle(1, outcomes...)
-	require.Equal(t, []ResponseBatch{{9, outcomes[:2]}, {11, outcomes[2:]}}, sent)
+	message.ForwardBatch{ID: 8, Entries: make([]string, 4)}.Batch(time.Time{}, func(a message.ResponseBatch) { sent = append(sent, a) }).Settle(1, outcomes...)
+	require.Equal(t, []message.ResponseBatch{{9, outcomes[:2]}, {11, outcomes[2:]}}, sent)
 }
 
 func TestBatchesOnTheWireAreBounded(t *testing.T) {
 	for _, entries := range [][]string{nil, make([]string, proposal.MaxEntries+1), {strings.Repeat("x", maxBatchBytes), "x"}} {
-		_, err := Decode(ForwardBatch{1, entries, make([]time.Duration, len(entries))}.AppendTo(nil))
+		_, err := message.Decode(message.ForwardBatch{1, entries, make([]time.Duration, len(entries))}.AppendTo(nil))
 		require.ErrorContains(t, err, "the batch has")
 	}
 }

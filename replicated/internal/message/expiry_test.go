@@ -1,4 +1,4 @@
-package message
+package message_test
 
 import (
 	"strings"
@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -20,32 +21,32 @@ var (
 
 func TestABatchExpiresWithItsLastCaller(t *testing.T) {
 	now, unknown := time.Now(), rsm.Outcome{Kind: rsm.Unknown}
-	f := ForwardBatch{ID: 7, Timeouts: []time.Duration{time.Hour, 16 * time.Second, 8 * time.Second, 0, time.Hour}}
-	r := ResponseBatch{ID: 8, Outcomes: []rsm.Outcome{largeResult, largeResult, largeResult, smallResult}}
+	f := message.ForwardBatch{ID: 7, Timeouts: []time.Duration{time.Hour, 16 * time.Second, 8 * time.Second, 0, time.Hour}}
+	r := message.ResponseBatch{ID: 8, Outcomes: []rsm.Outcome{largeResult, largeResult, largeResult, smallResult}}
 	require.Equal(t, deadline.Expiring{
 		Data:    r,
 		At:      now.Add(18 * time.Second),
-		Instead: ResponseBatch{ID: 8, Outcomes: []rsm.Outcome{unknown, unknown, largeResult, smallResult}},
+		Instead: message.ResponseBatch{ID: 8, Outcomes: []rsm.Outcome{unknown, unknown, largeResult, smallResult}},
 	}, f.Respond(now, r))
 }
 
 func TestTheResultOfARetryExpiresWithItsCaller(t *testing.T) {
 	now := time.Now()
-	retry := Forward{ID: 7, Timed: true, Timeout: 8 * time.Second}
+	retry := message.Forward{ID: 7, Timed: true, Timeout: 8 * time.Second}
 	require.Equal(t, deadline.Expiring{
-		Data:    Response{ID: 7, Outcome: retriedResult},
+		Data:    message.Response{ID: 7, Outcome: retriedResult},
 		At:      now.Add(9 * time.Second),
-		Instead: Response{ID: 7, Outcome: rsm.Outcome{Kind: rsm.Unknown}},
+		Instead: message.Response{ID: 7, Outcome: rsm.Outcome{Kind: rsm.Unknown}},
 	}, retry.Respond(now, retriedResult))
 }
 
 func TestSomeResultsNeverExpire(t *testing.T) {
 	now := time.Now()
-	timed := Forward{ID: 7, Timed: true, Timeout: time.Second}
+	timed := message.Forward{ID: 7, Timed: true, Timeout: time.Second}
 	require.IsType(t, deadline.Expiring{}, timed.Respond(now, largeResult))
-	require.IsType(t, Response{}, timed.Respond(now, smallResult))
-	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(now, retriedResult), "a retry without a deadline")
-	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(now, largeResult), "no deadline")
-	require.IsType(t, Response{}, Forward{ID: 7}.Respond(now, largeResult), "an older client")
-	require.IsType(t, Response{}, Query{ID: 7}.Respond(largeResult), "an older client")
+	require.IsType(t, message.Response{}, timed.Respond(now, smallResult))
+	require.IsType(t, message.Response{}, message.Forward{ID: 7, Timed: true}.Respond(now, retriedResult), "a retry without a deadline")
+	require.IsType(t, message.Response{}, message.Forward{ID: 7, Timed: true}.Respond(now, largeResult), "no deadline")
+	require.IsType(t, message.Response{}, message.Forward{ID: 7}.Respond(now, largeResult), "an older client")
+	require.IsType(t, message.Response{}, message.Query{ID: 7}.Respond(largeResult), "an older client")
 }

@@ -1,4 +1,4 @@
-package proposal
+package proposal_test
 
 import (
 	"context"
@@ -10,15 +10,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
 )
 
 var applied = rsm.Outcome{Kind: rsm.Applied}
 
 // recorded returns a batch, and all outcomes that each of its entries gets.
-func recorded(entries int) (*Batch, [][]rsm.Kind) {
+func recorded(entries int) (*proposal.Batch, [][]rsm.Kind) {
 	got := make([][]rsm.Kind, entries)
-	return &Batch{Entries: make([]string, entries), Receive: func(first int, outcomes []rsm.Outcome) {
+	return &proposal.Batch{Entries: make([]string, entries), Receive: func(first int, outcomes []rsm.Outcome) {
 		for i, o := range outcomes {
 			got[first+i] = append(got[first+i], o.Kind)
 		}
@@ -43,13 +44,13 @@ func TestOnlyAnEntryThatStillWaitsIsWithdrawn(t *testing.T) {
 }
 
 func TestTableKeepsABatchUntilItsLastOutcome(t *testing.T) {
-	var table Table
-	id := NewIDs(math.MaxUint64).Next()
-	b, got := recorded(MaxEntries)
+	var table proposal.Table
+	id := proposal.NewIDs(math.MaxUint64).Next()
+	b, got := recorded(proposal.MaxEntries)
 	table.Add(id, b)
-	require.True(t, table.Settle(id+1, slices.Repeat([]rsm.Outcome{applied}, MaxEntries-1)...))
+	require.True(t, table.Settle(id+1, slices.Repeat([]rsm.Outcome{applied}, proposal.MaxEntries-1)...))
 	require.Empty(t, got[0])
-	require.False(t, table.Settle(id+IDStride, applied))
+	require.False(t, table.Settle(id+proposal.IDStride, applied))
 	require.True(t, table.Settle(id, applied))
 	require.Zero(t, table.Len())
 }
@@ -57,19 +58,19 @@ func TestTableKeepsABatchUntilItsLastOutcome(t *testing.T) {
 func TestSingleReportsAnAttemptInFlight(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	s := NewSingle("entry", time.Time{}, Options{})
+	s := proposal.NewSingle("entry", time.Time{}, proposal.Options{})
 	o, err := s.Wait(ctx, nil)
 	require.Equal(t, rsm.Unknown, o.Kind)
 	require.ErrorIs(t, err, context.Canceled)
-	var attempt InFlightError
+	var attempt proposal.InFlightError
 	require.ErrorAs(t, err, &attempt)
 	s.Settle(0, applied)
 	<-attempt.Ended
 }
 
 func TestEncodeIsCanonical(t *testing.T) {
-	for _, size := range []int{0, 127, 128, Large} {
+	for _, size := range []int{0, 127, 128, proposal.Large} {
 		c := rsm.Command{Session: math.MaxUint64, Seq: math.MaxUint64, Acknowledged: 1 << 63, Now: 1 << 63, Data: strings.Repeat("x", size)}
-		require.Equal(t, string(c.AppendTo(nil)), Encode(c))
+		require.Equal(t, string(c.AppendTo(nil)), proposal.Encode(c))
 	}
 }

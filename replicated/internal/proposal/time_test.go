@@ -1,10 +1,11 @@
-package proposal
+package proposal_test
 
 import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -12,16 +13,16 @@ import (
 func TestWithTimeChangesOnlyTheTime(t *testing.T) {
 	kinds := func(now uint64) []rsm.Entry {
 		c := rsm.Command{Session: 1, Seq: 3, Acknowledged: 1, Now: now, Data: "\x01a"}
-		return []rsm.Entry{rsm.Register{Now: now}, c, Reference{Command: c}, shared.Entry{Command: c, Follows: 2, Part: 1}}
+		return []rsm.Entry{rsm.Register{Now: now}, c, proposal.Reference{Command: c}, shared.Entry{Command: c, Follows: 2, Part: 1}}
 	}
 	for i, e := range kinds(9) {
-		entry, ok := WithTime(e, 5)
+		entry, ok := proposal.WithTime(e, 5)
 		require.True(t, ok)
-		decoded, err := Decode(entry)
+		decoded, err := proposal.Decode(entry)
 		require.NoError(t, err)
 		require.Equal(t, kinds(5)[i], decoded)
 	}
 
-	_, ok := WithTime(rsm.RequireVersion{Version: 1}, 5)
+	_, ok := proposal.WithTime(rsm.RequireVersion{Version: 1}, 5)
 	require.False(t, ok)
 }
