@@ -105,6 +105,8 @@ func (n *member) stored(machine.Seq) {
 		proof.Assert("the disk's votes are those of the rules",
 			isNone(voted(slot)) || proof.Holds(`<<$1, Number($2), $3>> \in votes`, n.ID, voted(slot), slot))
 	})
+	proof.Assert("the storage is tidy", s.isTidy())
+	proof.Aside(func() { proof.Assert("the gaps between the disk's votes are short", s.log.hasShortGaps(voted)) })
 }
 
 // persisted treats the meaning of a durable batch as messages of a node to itself.
@@ -240,6 +242,7 @@ func (n *member) synced(w proof.Write) {
 	case Voted:
 		proof.Rule(`Vote($1, Number($2), $3, $4)`, n.ID, r.Ballot, r.First, r.end()-1)
 		n.durable = raised(n.durable, r.First, r.end(), r.Ballot)
+		proof.Assert("the first vote ends any gap before it", !isNone(n.durable(r.First)))
 	}
 	n.hasCast(n.notes(w.Seq).meaning.promised)
 }
@@ -255,7 +258,10 @@ func (n *member) hasCast(b paxos.Ballot) {
 //proof:around (*Storage).Add
 func aroundAdd(s *Storage, r machine.Record, n *member) error {
 	voted := n.durable
-	_ = voted // for the contracts of the log
+	// The contracts of the log need voted too.
+	if c, ok := r.(Compact); ok && c.Base > s.log.base {
+		proof.Assert("a new base has a promised vote", !isNone(voted(c.Base)) && !isBelow(s.promised, voted(c.Base)))
+	}
 	return s.Add(r)
 }
 

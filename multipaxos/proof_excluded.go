@@ -26,6 +26,7 @@ func _() {}
 //
 //proof:unreachable (*Node).Step n.life != 0
 //proof:unreachable (*Storage).Add case Joined:
+//proof:unreachable (*Storage).Records s.life != 0
 func _() {}
 
 // Only the methods that inspect a node ask for the ballot of the base.

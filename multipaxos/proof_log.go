@@ -262,6 +262,7 @@ func rebaseContract(l *log, base Index, b paxos.Ballot, voted ballots) {
 	l.rebase(base, b)
 
 	proof.Assert("the log has the later slots, in new memory", l.base == base && l.end() == end && proof.Fresh(then, l.entries) && proof.Fresh(then, l.spans))
+	proof.Assert("the base has its ballot", l.baseBallot == b)
 	l.isWellFormed(voted)
 	eachEntry(base+1, l.entries, func(s Index, e Entry) { proof.Assert("the later entries stay", e == kept[s-base-1]) })
 }
@@ -327,6 +328,7 @@ func votesContract(l *log, i Index, bytes int, voted ballots) ([]Votes, bool) {
 			proof.Assert("no vote is omitted", isListed(all, s, voted(s)))
 		}
 	})
+	l.listsInOrder(all, voted, i)
 	return all, more
 }
 
@@ -340,6 +342,10 @@ func votesLoop(l *log, i, i0 Index, bytes int, all []Votes, voted ballots) {
 		if i0 < s && s <= i {
 			proof.Assert("no vote is omitted", isListed(all, s, voted(s)))
 		}
+	})
+	l.listsInOrder(all, voted, i0)
+	proof.Aside(func() {
+		proof.Each(0, len(all), func(k int) { proof.Assert("listed votes were visited", all[k].end()-1 <= i) })
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
@@ -42,5 +43,21 @@ func ProofOptions(b Bounds) prooftest.Options {
 			n.durable = func(Index) paxos.Ballot { return paxos.Ballot{} } // the first start reads it
 			return prooftest.NewNode(node(), n, func(n *member) []machine.Seq { return []machine.Seq{n.Issued} })
 		},
+		Finish: func(s *explore.Step) { checkRecords(s.After.Durable.(*Storage)) },
 	}
+}
+
+// checkRecords runs the theorem about Records, whose condition must hold.
+func checkRecords(s *Storage) {
+	n := &member{}
+	n.Storage = s
+	n.durable = func(slot Index) paxos.Ballot {
+		if slot <= s.log.base {
+			return paxos.Ballot{}
+		}
+		return s.log.ballot(slot)
+	}
+	nextVote := successorsIn(&s.log, n.durable)
+	proof.Assert("a node's storage is consistent", s.isConsistent(n.durable, nextVote))
+	recordsRebuild(n, nextVote)
 }
