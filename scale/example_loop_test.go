@@ -38,8 +38,8 @@ func ExampleLoop() {
 		Policy:   scale.New(100, 1, 50), // 100 requests per second per replica, 1 to 50 replicas
 		Load:     requestsPerSecond,     // func(context.Context) (float64, error)
 		Platform: platform,
-		Locks:    locks, // of lock/client
-		Store:    store, // of kv/client, or Strong() of kv/cluster
+		Election: scale.ElectedBy(locks), // of lock/client
+		Store:    store,                  // of kv/client, or Strong() of kv/cluster
 		OnDecision: func(_ scale.Sample, d scale.Decision) {
 			fmt.Println(d.Why)
 			stop() // one round is enough for the example

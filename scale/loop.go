@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/callback"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/lock"
-	"github.com/tenet-go/tenet/lock/client"
 )
 
 // Platform runs the replicas of one service, for example as processes, containers
@@ -72,8 +72,8 @@ type Loop struct {
 	// Name is the name of the service: 1 to 100 bytes, without a slash. The
 	// election is named "scale/NAME", and the keys begin with "scale/NAME/".
 	Name string
-	// Instance describes this process to callers of [client.Locks.Who] and
-	// [client.Locks.Observe]. It may be empty.
+	// Instance describes this process to callers of the lock service's Who and
+	// Observe. It may be empty.
 	Instance string
 	// Policy makes the decisions. Its Max must be at most 10,000, and its longest
 	// window, including Predict.Days, must hold at most 200,000 samples.
@@ -86,9 +86,8 @@ type Loop struct {
 	Load func(ctx context.Context) (float64, error)
 	// Platform runs the replicas.
 	Platform Platform
-	// Locks elects the instance that acts. After a crash of that instance, the
-	// next one takes over when the TTL of this client has passed.
-	Locks *client.Locks
+	// Election chooses the instance that acts: pass [ElectedBy] of a lock client.
+	Election Election
 	// Store keeps the samples and the names of the replicas, at one transaction
 	// for each round. For a kv/cluster, pass the result of its Strong method.
 	Store kv.Store
@@ -125,11 +124,14 @@ const (
 	maxSamples = 200_000
 )
 
+// errClosed matches the ErrClosed of every service.
+var errClosed = outcome.Closed("closed")
+
 // Run takes part in the election, and scales the service while this instance leads.
 // When ctx ends, it hands over and returns nil. The replicas keep running.
 //
-// Run returns an error if a field is invalid, or if Locks or Store is closed. It
-// passes all other problems to OnError, and continues.
+// Run returns an error if a field is invalid, or if the lock client or Store is closed.
+// It passes all other problems to OnError, and continues.
 func (l Loop) Run(ctx context.Context) error {
 	l.Every = cmp.Or(l.Every, defaultEvery)
 	l.Timeout = cmp.Or(l.Timeout, defaultTimeout)
@@ -143,7 +145,7 @@ func (l Loop) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if errors.Is(err, client.ErrClosed) {
+		if errors.Is(err, errClosed) {
 			return fmt.Errorf("scale: %s: %w", l.Name, err)
 		}
 		in.report(err)
@@ -163,7 +165,7 @@ func (l *Loop) validate() error {
 	expect(&w, len(l.Instance) <= lock.MaxNote, "Loop.", "Instance", fmt.Sprint(len(l.Instance), " bytes long"), fmt.Sprint("at most ", lock.MaxNote))
 	expect(&w, l.Load != nil, "Loop.", "Load", "nil", "a function that measures the load")
 	expect(&w, l.Platform != nil, "Loop.", "Platform", "nil", "what runs the replicas")
-	expect(&w, l.Locks != nil, "Loop.", "Locks", "nil", "a client of the lock service")
+	expect(&w, l.Election.lead != nil, "Loop.", "Election", "unset", "ElectedBy of a client of the lock service")
 	expect(&w, l.Store != nil, "Loop.", "Store", "nil", "a key-value store")
 	expect(&w, l.Every > 0, "Loop.", "Every", l.Every, "at least 0")
 	expect(&w, l.Timeout > 0, "Loop.", "Timeout", l.Timeout, "at least 0")
@@ -211,12 +213,12 @@ func (in *instance) lead(ctx context.Context) error {
 
 // campaign waits until this instance is elected. Lead blocks both behind a healthy
 // leader and while the lock service is unreachable, so a query tells the two apart.
-func (in *instance) campaign(ctx context.Context) (held *client.Held, err error) {
+func (in *instance) campaign(ctx context.Context) (held Leadership, err error) {
 	election := "scale/" + in.Name
 	waiting, elected := context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
 		defer elected()
-		held, err = in.Locks.Lead(ctx, election, in.Instance)
+		held, err = in.Election.lead(ctx, election, in.Instance)
 	}()
 	for {
 		select {
@@ -225,7 +227,7 @@ func (in *instance) campaign(ctx context.Context) (held *client.Held, err error)
 		case <-time.After(in.Every):
 		}
 		query, cancel := context.WithTimeout(waiting, in.Timeout)
-		_, failure := in.Locks.Who(query, election)
+		_, failure := in.Election.who(query, election)
 		cancel()
 		if failure != nil && waiting.Err() == nil {
 			in.report(fmt.Errorf("the lock service does not respond, so this instance cannot take over: %w", failure))

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/scale"
 )
 
@@ -31,7 +32,7 @@ func TestLoopLogsWithoutCallbacks(t *testing.T) {
 		w.fail("load", refuse)
 		// All defaults.
 		a := w.start("a", func(l *scale.Loop) {
-			*l = scale.Loop{Name: l.Name, Policy: scale.New(100, 2, 5), Load: l.Load, Platform: l.Platform, Locks: l.Locks, Store: l.Store}
+			*l = scale.Loop{Name: l.Name, Policy: scale.New(100, 2, 5), Load: l.Load, Platform: l.Platform, Election: l.Election, Store: l.Store}
 		})
 		time.Sleep(20 * time.Second)
 		a.stop()
@@ -262,10 +263,14 @@ func TestLoopTakesOverStoredSamples(t *testing.T) {
 
 func TestLoopValidates(t *testing.T) {
 	err := scale.Loop{Instance: string(make([]byte, 1<<20)), Every: -1, Timeout: -1, DrainTimeout: -1}.Run(t.Context())
-	for _, field := range []string{"Name", "Instance", "Load", "Platform", "Locks", "Store", "Every", "Timeout", "DrainTimeout"} {
+	for _, field := range []string{"Name", "Instance", "Load", "Platform", "Election", "Store", "Every", "Timeout", "DrainTimeout"} {
 		require.ErrorContains(t, err, "Loop."+field+" is ")
 	}
 	require.ErrorContains(t, err, "Target is 0")
+
+	var missing *client.Locks
+	err = scale.Loop{Election: scale.ElectedBy(missing)}.Run(t.Context())
+	require.ErrorContains(t, err, "Loop.Election is unset")
 
 	month := scale.New(1, 1, 10_000)
 	month.Predict = scale.Predictive(time.Minute)

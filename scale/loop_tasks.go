@@ -13,7 +13,7 @@ type change struct {
 	start bool
 }
 
-type outcome struct {
+type ending struct {
 	change
 	err error
 }
@@ -27,12 +27,12 @@ type tasks struct {
 	last map[change]error
 	// done is read only between rounds. So a task that is not running had ended
 	// before the platform's list was requested, and the list must show its effect.
-	done  chan outcome
+	done  chan ending
 	group sync.WaitGroup
 }
 
 func newTasks(in *instance) *tasks {
-	return &tasks{instance: in, running: map[int64]bool{}, last: map[change]error{}, done: make(chan outcome)}
+	return &tasks{instance: in, running: map[int64]bool{}, last: map[change]error{}, done: make(chan ending)}
 }
 
 // launch starts the tasks that are due, unless they are running.
@@ -52,7 +52,7 @@ func (t *tasks) launch(ctx context.Context, start, remove []int64) {
 		}
 		t.running[c.replica] = true
 		t.group.Go(func() {
-			o := outcome{c, t.execute(ctx, c)}
+			o := ending{c, t.execute(ctx, c)}
 			select {
 			case t.done <- o:
 			case <-ctx.Done():
@@ -95,7 +95,7 @@ func (t *tasks) execute(ctx context.Context, c change) error {
 }
 
 // finish takes an outcome from done.
-func (t *tasks) finish(o outcome) {
+func (t *tasks) finish(o ending) {
 	delete(t.running, o.replica)
 	t.last[o.change] = o.err
 	if o.err != nil {

@@ -33,7 +33,7 @@ func TestLoopFollowsTheLoad(t *testing.T) {
 		require.Equal(t, []string{"api-1", "api-3"}, w.running(), "the unready one goes first, and then the newest")
 		require.Equal(t, []string{"a: drain api-4", "a: stop api-4"}, w.called("api-4"))
 		require.False(t, slices.ContainsFunc(w.decided(), func(d decided) bool { return d.by != "a" }), "one instance acts")
-		leader, err := b.loop.Locks.Who(t.Context(), "scale/api")
+		leader, err := b.locks.Who(t.Context(), "scale/api")
 		require.NoError(t, err)
 		require.Equal(t, "a", leader.Holders[0].Note)
 
@@ -203,7 +203,7 @@ func TestLoopEndsWhenItsClientIsClosed(t *testing.T) {
 			result := make(chan error, 1)
 			go func() { result <- s.loop.Run(t.Context()) }()
 			time.Sleep(after)
-			require.NoError(t, s.loop.Locks.Close(t.Context()))
+			require.NoError(t, s.locks.Close(t.Context()))
 			require.ErrorIs(t, <-result, replicated.ErrClosed)
 		})
 	}

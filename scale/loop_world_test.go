@@ -94,8 +94,9 @@ func simulate(t *testing.T, f func(*testing.T, *world)) {
 // instance's Platform.
 type scaler struct {
 	*world
-	name string
-	loop scale.Loop
+	name  string
+	loop  scale.Loop
+	locks *client.Locks
 	// stop ends the instance in order. It may be called twice.
 	stop func()
 }
@@ -128,10 +129,10 @@ func (w *world) prepare(name string) *scaler {
 	toStore := replicated.NewClient([]string{storeAddress}, config)
 	locks, err := client.New(toLocks, client.Config{TTL: ttl})
 	require.NoError(w.t, err)
-	s := &scaler{world: w, name: name}
+	s := &scaler{world: w, name: name, locks: locks}
 	s.loop = scale.Loop{
 		Name: "api", Instance: name, Policy: testPolicy(),
-		Load: s.measure, Platform: s, Locks: locks, Store: kvclient.New(toStore),
+		Load: s.measure, Platform: s, Election: scale.ElectedBy(locks), Store: kvclient.New(toStore),
 		Every: every, Timeout: timeout, DrainTimeout: drain,
 		OnDecision: func(sample scale.Sample, d scale.Decision) {
 			w.with(func() { w.decisions = append(w.decisions, decided{name, sample, d}) })

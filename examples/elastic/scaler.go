@@ -34,7 +34,7 @@ func runScaler(ctx context.Context, c config) error {
 		Instance: c.Name,
 		Policy:   policy,
 		Every:    time.Second,
-		Locks:    locks,
+		Election: scale.ElectedBy(locks),
 		Store:    kv.New(replicated.NewClient(c.Stores, replicated.ClientConfig{})),
 		Platform: remotePlatform{c.Platform},
 		Load: func(ctx context.Context) (load float64, err error) {

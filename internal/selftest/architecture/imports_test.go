@@ -128,7 +128,7 @@ var importRules = []rule{
 		"a protocol is a pure machine, which users take without its checkers and hosts",
 		func(f *file, importPath string) string {
 			protocol, core := protocolOf(f.dir())
-			if !core || isScalerLoop(f) || isStandard(importPath) {
+			if !core || isStandard(importPath) || isScalerLoop(f) && !strings.HasSuffix(importPath, "/client") {
 				return ""
 			}
 			dir, isLocal := local(importPath)
