@@ -87,7 +87,9 @@ func TestBackendsThatStopInOrderCostNoCall(t *testing.T) {
 					for _, name := range []string{"a", "b"} {
 						// Not at the instant of a request: see the limits in the manual.
 						time.Sleep(101 * time.Millisecond)
-						assert.NoError(t, servers[name].Shutdown(t.Context()))
+						if !assert.NoError(t, servers[name].Shutdown(t.Context())) {
+							return
+						}
 						time.Sleep(time.Second)
 						f.start(name, work)
 					}
@@ -159,8 +161,9 @@ func TestAConnectionThatClosesBeforeThePostIsWrittenCostsNoCall(t *testing.T) {
 		synctest.Wait()
 		ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) {
 			if info.Reused {
-				assert.NoError(t, a.Shutdown(t.Context()))
+				err := a.Shutdown(t.Context())
 				synctest.Wait()
+				assert.NoError(t, err)
 			}
 		}})
 		req, err := http.NewRequestWithContext(ctx, "POST", "http://service.invalid/", streamOf("pay"))

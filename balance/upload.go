@@ -2,6 +2,7 @@ package balance
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/http"
 	"sync"
@@ -101,7 +102,7 @@ func (u *upload) Read(p []byte) (int, error) {
 func (s *stream) hasFailed() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.err != nil && s.err != io.EOF && !s.isClosed
+	return s.err != nil && !errors.Is(s.err, io.EOF) && !s.isClosed
 }
 
 func (u *upload) read(p []byte) (int, error) {
@@ -157,7 +158,7 @@ func (u *upload) keep(data []byte, err error) {
 	defer s.mu.Unlock()
 	s.isReading = false
 	s.err = err
-	if err != nil && err != io.EOF {
+	if err != nil && !errors.Is(err, io.EOF) {
 		s.isFinal = true
 	}
 	if u != s.current { // the next attempt has begun, and needs these bytes

@@ -33,29 +33,33 @@ func (c *calls) do(ctx context.Context, timeout time.Duration, f func(context.Co
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no result within %v: %w", timeout, context.DeadlineExceeded))
 	defer cancel()
-	result := make(chan error, 1)
-	go func() { result <- f(ctx) }()
+	var err error
+	returned := make(chan struct{})
+	go func() {
+		defer close(returned)
+		err = f(ctx)
+	}()
 
 	select {
-	case err := <-result:
+	case <-returned:
 		// A drain that returns nil because it was canceled has not drained.
 		if ctx.Err() == nil {
 			return err
 		}
 	case <-ctx.Done():
-		c.await(result)
+		c.await(returned)
 	}
 	return context.Cause(ctx)
 }
 
 // await waits briefly for a canceled call, so that normally none outlasts Run.
-func (c *calls) await(result <-chan error) {
+func (c *calls) await(returned <-chan struct{}) {
 	select {
-	case <-result:
+	case <-returned:
 	case <-time.After(returnGrace):
 		c.abandoned.Add(1)
 		go func() {
-			<-result
+			<-returned
 			c.abandoned.Add(-1)
 		}()
 	}

@@ -58,12 +58,19 @@ func send(ctx context.Context, method, address, path string) ([]byte, error) {
 
 // freeAddresses returns n different loopback addresses at which nobody listens.
 func freeAddresses(n int) (addresses []string, err error) {
+	// The listeners close only at the end, so that no port comes twice.
+	var listeners []net.Listener
+	defer func() {
+		for _, listener := range listeners {
+			_ = listener.Close()
+		}
+	}()
 	for range n {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			return nil, err
 		}
-		defer func() { _ = listener.Close() }() // only at the end, so that no port comes twice
+		listeners = append(listeners, listener)
 		addresses = append(addresses, listener.Addr().String())
 	}
 	return addresses, nil

@@ -133,7 +133,7 @@ func Prepend(h *history.History, prologues ...Prologue) *history.History {
 	slices.SortStableFunc(ops, func(a, b history.Operation) int { return cmp.Compare(a.Call, b.Call) })
 	assignProcesses(ops, h)
 	longer := *h
-	longer.Operations = append(ops, h.Operations...)
+	longer.Operations = slices.Concat(ops, h.Operations)
 	return &longer
 }
 
