@@ -87,8 +87,8 @@ func TestBackendsThatStopInOrderCostNoCall(t *testing.T) {
 					for _, name := range []string{"a", "b"} {
 						// Not at the instant of a request: see the limits in the manual.
 						time.Sleep(101 * time.Millisecond)
-						if !assert.NoError(t, servers[name].Shutdown(t.Context())) {
-							return
+						if err := servers[name].Shutdown(t.Context()); err != nil {
+							t.Errorf("stop %s: %v", name, err)
 						}
 						time.Sleep(time.Second)
 						f.start(name, work)

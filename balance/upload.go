@@ -2,7 +2,6 @@ package balance
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"sync"
@@ -102,7 +101,7 @@ func (u *upload) Read(p []byte) (int, error) {
 func (s *stream) hasFailed() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.err != nil && !errors.Is(s.err, io.EOF) && !s.isClosed
+	return isReadFailure(s.err) && !s.isClosed
 }
 
 func (u *upload) read(p []byte) (int, error) {
@@ -158,7 +157,7 @@ func (u *upload) keep(data []byte, err error) {
 	defer s.mu.Unlock()
 	s.isReading = false
 	s.err = err
-	if err != nil && !errors.Is(err, io.EOF) {
+	if isReadFailure(err) {
 		s.isFinal = true
 	}
 	if u != s.current { // the next attempt has begun, and needs these bytes
@@ -173,4 +172,9 @@ func (u *upload) keep(data []byte, err error) {
 	}
 	s.kept = append(s.kept, data...)
 	u.offset += len(data)
+}
+
+// isReadFailure reports whether the error of a Read is more than the end of the body.
+func isReadFailure(err error) bool {
+	return err != nil && err != io.EOF //nolint:errorlint // for net/http too, a wrapped EOF is a failure
 }
