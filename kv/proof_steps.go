@@ -96,11 +96,12 @@ func passes(s *State, seen uint64, w *watcher) {
 
 	w.hasExpired(s, old, revision, tick)
 	ended := w.stored.ends
-	if seen != tick {
+	switch {
+	case seen != tick:
 		proof.Assert("leases expire only at the end of a tick", ended.count == 0 && !ended.isWatched && s.tick == tick)
-	} else if s.tick == tick {
+	case s.tick == tick:
 		proof.Assert("only a full batch of a paced expiry delays the end of a tick", s.rules.PacedExpiry && ended.work >= expiryBatch)
-	} else {
+	default:
 		proof.Assert("the next tick begins when all due leases have expired", s.tick == tick+1 && !isDue(w.stored.lease, tick))
 	}
 }

@@ -115,6 +115,7 @@ func hasSortedRequests(s *session) bool {
 
 // begin starts the contract of a method of the Reader.
 func (in *fields) begin(r *wire.Reader) (hadFailed bool) {
+	//lint:ignore SA4006 Modifies panics in a run, but returns in the verifier
 	hadFailed = r.Failed()
 	proof.Modifies(r)
 	return hadFailed
@@ -128,7 +129,7 @@ func (in *fields) next(r *wire.Reader, hadFailed bool) uint64 {
 }
 
 //proof:trusted (*wire.Reader).Uvarint it changes only the reader, which keeps any error
-func readsNumber(r *wire.Reader, what string, in *fields) {
+func readsNumber(r *wire.Reader, what string, in *fields) { //nolint:unparam // only the verifier gets as far as the call
 	hadFailed := in.begin(r)
 	n := r.Uvarint(what)
 	want := in.next(r, hadFailed)
@@ -136,7 +137,7 @@ func readsNumber(r *wire.Reader, what string, in *fields) {
 }
 
 //proof:trusted (*wire.Reader).CountOf it changes only the reader, which keeps any error, and returns 0 to 2^48
-func readsCount(r *wire.Reader, what string, size int, in *fields) {
+func readsCount(r *wire.Reader, what string, size int, in *fields) { //nolint:unparam // only the verifier gets as far as the call
 	hadFailed := in.begin(r)
 	n := r.CountOf(what, size)
 	want := in.next(r, hadFailed)
@@ -144,7 +145,7 @@ func readsCount(r *wire.Reader, what string, size int, in *fields) {
 }
 
 //proof:trusted (*wire.Reader).Bool it changes only the reader, which keeps any error
-func readsBool(r *wire.Reader, what string, in *fields) {
+func readsBool(r *wire.Reader, what string, in *fields) { //nolint:unparam // only the verifier gets as far as the call
 	hadFailed := in.begin(r)
 	b := r.Bool(what)
 	want := in.next(r, hadFailed)
@@ -152,7 +153,7 @@ func readsBool(r *wire.Reader, what string, in *fields) {
 }
 
 //proof:trusted (*wire.Reader).String it changes only the reader, which keeps any error
-func readsString(r *wire.Reader, what string, in *fields) {
+func readsString(r *wire.Reader, what string, in *fields) { //nolint:unparam // only the verifier gets as far as the call
 	hadFailed := in.begin(r)
 	_ = r.String(what)
 	in.next(r, hadFailed)
