@@ -104,10 +104,12 @@ var Table = map[string][]Assumption{
 			Checks: []Check{OneLog, OrderedEntries, SmallCounters, StopsAtError},
 		},
 		{
-			Text:      "the application only returns results or an error: it does not call the replica, or keep a batch",
+			Text:      "the application only returns results or an error: it does not call the replica, keep a batch, or change its `LogView`",
 			Checks:    []Check{NoNestedCalls},
-			Unchecked: "a run does not see which memory the application keeps",
+			Unchecked: "a run does not see which memory the application keeps or changes",
 		},
+		{Text: "the function `moments` of the proof is defined by recursion over the log", Unchecked: "it is a definition, and no fact about a run"},
+		{Text: "the log has no data at an index that the host gives to `Pass`", Unchecked: "no check compares the passed indexes with the log yet"},
 		{Text: "outside the proof: `(*Replica).Reset`, after which only `Restore` is called", Checks: []Check{RestoresReset}},
 		{
 			Text:   "assumed contract of `readHead`: it only reads, and returns an error, or the index and the sessions of a `Snapshot` of this log",
@@ -135,6 +137,7 @@ var Table = map[string][]Assumption{
 			Text:   "outside the proof: `(*Table).Restore`, which must yield the state that a table had at the `Snapshot`",
 			Checks: []Check{TrueRestore},
 		},
+		{Text: "a Reader keeps its error", Unchecked: "it is about package wire, and not about the host"},
 		{Text: "outside the proof: `(*Table).Snapshot`, which only reads the table", Unchecked: ownCode},
 		{Text: "the lock of any request has a queue, as it is proved for an arbitrary request", Unchecked: ownCode},
 		{Text: "by definition, the lock of an entry of `Handed` is the one for which `handOn` appends it", Unchecked: ownCode},
@@ -142,7 +145,9 @@ var Table = map[string][]Assumption{
 
 	Store: {
 		{Text: "revisions stay below 2^62", Unchecked: storeRuns},
-		{Text: "fewer than 2^62 leases end in one command", Unchecked: storeRuns},
+		{Text: "fewer than 2^62 leases and keys end in one command", Unchecked: storeRuns},
+		{Text: "ticks stay below 2^62", Unchecked: storeRuns},
+		{Text: "`restorer.Lease` ...", Unchecked: ownCode},
 		{Text: "the storage ...", Unchecked: storeRuns},
 		{Text: "`Edit`, and `Find` ...", Unchecked: storeRuns},
 		{Text: "`LeaseKeys` ...", Unchecked: storeRuns},
