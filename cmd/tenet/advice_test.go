@@ -118,13 +118,14 @@ func TestBothEnginesAcceptTheirAdvice(t *testing.T) {
 	followAdvice(t, spinFiles, []string{"spec check --engine both"}, []string{"Spin.cfg"})
 }
 
-func TestSimulationNamesUncheckedLiveness(t *testing.T) {
+func TestSimulationChecksLiveness(t *testing.T) {
 	enterDirectoryWith(t, spinFiles)
 	for _, model := range []string{"Spin.tla", "Spin.cfg"} {
 		code, out, errs := tenet(t, "", "spec", "check", "-simulate", "num=10", model)
-		require.Equal(t, exitHolds, code, out+errs)
-		require.Regexp(t, `NOTHING FOUND(?s:.*)warning: The property Done .* was left out`, out)
-		require.Equal(t, 1, strings.Count(out, "Done"), "it must not be listed as checked")
+		require.Equal(t, 13, code, "TLC's exit code for a temporal property: %s", out+errs)
+		require.Contains(t, out, "Error: Temporal property Done was violated.")
+		require.Contains(t, out, "Error: Temporal properties were violated.")
+		require.Contains(t, out, "Back to state 1")
 	}
 }
 
