@@ -68,9 +68,10 @@ func TestReportedAFailoverRestartsTheWindow(t *testing.T) {
 		defer w.start("b").stop()
 		w.settle(300, 3)
 		w.setLoad(100)
+		fell := time.Now()
 		time.Sleep(window / 2)
-		a.kill()
-		time.Sleep(window/2 - 2*every)
+		a.kill() // which takes time, while its client tries to reach the lock service
+		time.Sleep(time.Until(fell.Add(window - 2*every)))
 		require.Equal(t, "b", w.lastDecision().by)
 		require.Equal(t, scale.Stabilized, w.lastDecision().Rule, "b knows the earlier load")
 		time.Sleep(3 * every)
