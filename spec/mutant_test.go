@@ -72,6 +72,11 @@ func TestEveryPropertyCatchesAMutant(t *testing.T) {
 	for _, m := range planted(t) {
 		catches[filepath.Join(filepath.Base(filepath.Dir(m.File)), m.Property)] = true
 	}
+	for _, module := range firstModules {
+		for _, m := range mistakesOf(t, module) {
+			catches[filepath.Join(filepath.Dir(module), m.property)] = true
+		}
+	}
 	configs, err := filepath.Glob("*/*.cfg")
 	require.NoError(t, err)
 	require.NotEmpty(t, configs)

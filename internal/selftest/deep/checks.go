@@ -338,6 +338,7 @@ func (c *catalog) outsideTests() []check {
 		dumpedGraph("raft", "MCRestriction"),
 		dumpedGraph("twopc", "MCOneParticipant"),
 		defaultModels(),
+		knownMistakes(),
 		weakenedInvariants(),
 		goTest("proof/paxos", "./spec/paxos/proof", "z3"),
 		ruleProofs("proof/cvc5", "TestSecondOpinion/cvc5", "cvc5"),
@@ -365,6 +366,14 @@ func defaultModels() check {
 	one := goTest("tlc/defaults", "./spec -run TestTLCChecksTheDefaultModels -deep", needsTLC)
 	// The other tests of the package depend on everything.
 	one.inputs = []input{source("spec/default_test.go"), code("spec")}
+	return one
+}
+
+// knownMistakes makes the edits that the READMEs of the specs suggest, under both engines.
+func knownMistakes() check {
+	one := goTest("tlc/mistakes", "./spec -run TestMistakesFail -deep", needsTLC)
+	// The other tests of the package depend on everything.
+	one.inputs = []input{source("spec/mistakes_test.go"), source("spec/mistakes_table_test.go"), code("spec")}
 	return one
 }
 
