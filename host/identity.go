@@ -35,7 +35,7 @@ type Identity struct {
 	// records may have voted.
 	Repaired bool `json:"repaired,omitempty"`
 	// Restored means that Create or Adopt created the node's cluster. Release
-	// 20c9781 did not set this field, and would ignore the log entries that
+	// 2 did not set this field, and would ignore the log entries that
 	// make such a cluster skip revisions and fencing tokens (see
 	// replicated.Renumberer). Nodes with different values of Restored therefore
 	// reject each other.

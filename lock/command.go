@@ -42,7 +42,7 @@ type (
 	}
 	// Renew keeps a session alive.
 	Renew struct{ Session uint64 }
-	// RenewAll renews those of the sessions that exist. Release d16ed477 rejects
+	// RenewAll renews those of the sessions that exist. Release 3 rejects
 	// it, so nodes send it only once all members are upgraded.
 	RenewAll struct{ Sessions []uint64 }
 	// Acquire requests a lock.

@@ -31,7 +31,7 @@ type MemberSnapshot struct {
 //
 // The result has the voters and learners, sorted by node ID. If one of them does not
 // confirm its snapshot, the error names it, and the others are still compacted. That
-// is so for a member that is down, or that runs release dd5ee4ed or earlier. It is
+// is so for a member that is down, or that runs release 6 or earlier. It is
 // safe to repeat the call. A snapshot that was begun is finished even if ctx ends.
 //
 // The client connects to each member at the address that [Client.Members] returns.

@@ -45,7 +45,7 @@ func (c *Client) require(ctx context.Context, version uint64) error {
 			appversion.Raise(&l.RequiredVersion, version)
 			return nil
 		case o.Kind == rsm.Malformed && o.Result == "":
-			// A node of 20c9781 cannot decode the entry, and so does not propose it.
+			// A node of release 2 cannot decode the entry, and so does not propose it.
 			return appversion.Error(fmt.Sprintf("version %d of the application is not active: "+
 				"all members must run it, but the node at %s runs an older Tenet", version, l.Address()))
 		case o.Kind == rsm.Malformed:
@@ -64,7 +64,7 @@ func (c *Client) Verify(ctx context.Context) (v Verification, err error) {
 		return v, err
 	}
 	others := slices.DeleteFunc(c.remote.Finder.Addresses(), func(a string) bool { return a == l.Address() })
-	// The first node may stop because it has diverged, or run 20c9781.
+	// The first node may stop because it has diverged, or run release 2.
 	for _, address := range append([]string{l.Address()}, others...) {
 		reached := false
 		err = fetch(ctx, address, c.config, verifyKind, func(r io.Reader) error {

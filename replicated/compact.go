@@ -150,7 +150,7 @@ func (n *Node) compactApplied() error {
 	return n.compactor.CompactNow()
 }
 
-// dropFirstEntry completes a compaction of release dd5ee4ed or earlier. Those kept the
+// dropFirstEntry completes a compaction of release 6 or earlier. Those kept the
 // first entry of a short log beside a snapshot, so a leader with such a log would send
 // all entries to a node that joins. Announcing the snapshot again drops that entry.
 //

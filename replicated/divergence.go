@@ -95,7 +95,7 @@ func (e *DivergedError) Unwrap() error {
 type ReplicaStatus struct {
 	ID machine.NodeID `json:"id"`
 	// Version is the version of the member's application, if it has announced one
-	// since this node started. Release 20c9781 announces none.
+	// since this node started. Release 2 announces none.
 	Announced bool   `json:"announced"`
 	Version   uint64 `json:"version"`
 	// ResultDiffers is the first index at which the member's result is known to
@@ -139,7 +139,7 @@ func (n *Node) newMonitor() *compare.Monitor {
 }
 
 // sendComparison sends a message of package compare. It travels as the result of an
-// message.Response with ID 0, which nodes of 20c9781 ignore.
+// message.Response with ID 0, which nodes of release 2 ignore.
 func (n *Node) sendComparison(to machine.NodeID, text string) {
 	n.group.Tell(to, message.Response{Outcome: rsm.Outcome{Seq: compare.Format, Result: text}})
 }

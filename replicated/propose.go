@@ -185,7 +185,7 @@ func impliedFeatures(peer transport.PeerStats) route.Features {
 	case peer.Version < deadline.ProtocolVersion:
 		return 0
 	case !peer.Connected:
-		// It may come back with an older release, but only 20c9781 would drop a timeout.
+		// It may come back with an older release, but only release 2 would drop a timeout.
 		return route.Timeouts
 	}
 	return route.Timeouts | route.Traces | route.Batches

@@ -31,7 +31,7 @@ var ErrVersion = appversion.ErrVersion
 // with a lower version stops instead of applying further entries.
 //
 // A member that is down and has announced no version makes the call wait two
-// election timeouts, and fail. In a cluster that d16ed477 or an earlier release
+// election timeouts, and fail. In a cluster that release 3 or an earlier one
 // has founded, no initial member is exempt.
 func (n *Node) DoVersion(ctx context.Context, version uint64, command string) (string, error) {
 	if err := n.versions.Require(ctx, version); err != nil {

@@ -41,7 +41,7 @@ type (
 		Data string
 	}
 	// RequireVersion activates a version of a [Versioned] application: all replicas
-	// need at least this version from now on. Release 20c9781 ignores the entry,
+	// need at least this version from now on. Release 2 ignores the entry,
 	// and rejects later snapshots, so a host must not propose it before all
 	// replicas have announced that version.
 	RequireVersion struct{ Version uint64 }

@@ -120,7 +120,7 @@ func checkOneCluster(answers []nodeStatus) error {
 		for _, b := range answers[:i] {
 			s, t := b.Status, a.Status
 			both := fmt.Sprintf("node %d at %s and node %d at %s", s.ID, b.Address, t.ID, a.Address)
-			known := s.FirstNodes != nil && t.FirstNodes != nil // release 20c9781 does not report them
+			known := s.FirstNodes != nil && t.FirstNodes != nil // release 2 does not report them
 			switch {
 			case known && !slices.Equal(s.FirstNodes, t.FirstNodes):
 				return fmt.Errorf("%s belong to two clusters, with the initial members %v and %v: stop the wrong one", both, s.FirstNodes, t.FirstNodes)

@@ -42,7 +42,7 @@ type Config struct {
 	//   - No seed of the process has responded for 15 intervals. It then looks
 	//     like a restart of the failed member, and joins. If its own seeds
 	//     return, the clusters merge.
-	//   - A member runs 234cdcbd or an earlier release, which treats the
+	//   - A member runs release 5 or earlier, which treats the
 	//     addresses of failed members as seeds for a day.
 	Cluster string
 	// Keys switches on AES-GCM. It has up to 8 keys of 16, 24 or 32 bytes. The first

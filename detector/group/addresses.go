@@ -34,7 +34,7 @@ type record struct {
 	Life uint32 `json:"life,omitempty"`
 }
 
-// note is a message between address books, as JSON. Release 20c9781 ignores it.
+// note is a message between address books, as JSON. Release 2 ignores it.
 type note struct {
 	Records []record `json:"records,omitempty"`
 	// Wanted requests records that are newer than these.

@@ -31,7 +31,7 @@ type withheld struct {
 	since time.Time
 }
 
-// addressWait bounds that wait: members of release 20c9781 pass on no addresses.
+// addressWait bounds that wait: members of release 2 pass on no addresses.
 const addressWait = 30 * time.Second
 
 // note keeps a change for Changes, and measures it.

@@ -45,7 +45,7 @@
 // Each run ends with a calm phase, which checks the liveness properties. See
 // [Target.Timeouts].
 //
-// Releases up to dd5ee4ed read an input as five bytes of choices and a byte for each
+// Releases up to 6 read an input as five bytes of choices and a byte for each
 // step. Seeds and saved inputs also run with that meaning.
 //
 // [docs/check/fuzzing.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/fuzzing.md

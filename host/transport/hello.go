@@ -52,12 +52,12 @@ type hello struct {
 	// Older programs send neither of these.
 	settings string
 	address  string // of the node that connects
-	// shared is Config.Shared. Release 20c9781 does not send it.
+	// shared is Config.Shared. Release 2 does not send it.
 	shared string
 	// expects is the hexadecimal directory ID with which the node that connects knows
-	// the other, or "". Releases up to 234cdcbd do not send it.
+	// the other, or "". Releases up to 5 do not send it.
 	expects string
-	// introduction is the text of an introducer. Releases up to dd5ee4ed do not send it.
+	// introduction is the text of an introducer. Releases up to 6 do not send it.
 	introduction string
 
 	version uint16

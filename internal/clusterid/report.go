@@ -18,7 +18,7 @@ type Cluster struct {
 	// Directories has the IDs of the data directories with which the node knows itself
 	// and others. Unrelated clusters often agree in everything else.
 	Directories map[machine.NodeID]string `json:"directories,omitempty"`
-	// Directory repeats the entry of a sole initial member. Releases up to 234cdcbd
+	// Directory repeats the entry of a sole initial member. Releases up to 5
 	// store and send only that.
 	Directory string `json:"directory,omitempty"`
 }
@@ -88,7 +88,7 @@ type Report struct {
 	// The following are those of a named node.
 	Name     string   `json:"name"`
 	Founders []string `json:"founders"`
-	// Seeds are the configured ones, sorted. Releases up to 234cdcbd send none.
+	// Seeds are the configured ones, sorted. Releases up to 5 send none.
 	Seeds []string `json:"seeds,omitempty"`
 	// Proposal has the node IDs with which an empty founder offers to found a cluster,
 	// in ascending order.
@@ -100,7 +100,7 @@ type Report struct {
 	// admission, or was restored and has not started.
 	Untried bool `json:"untried,omitempty"`
 	// Entering means that the node's host has not accepted its data directory yet.
-	// Releases up to dd5ee4ed do not send it.
+	// Releases up to 6 do not send it.
 	Entering bool `json:"entering,omitempty"`
 	// Lost is Log.Lost, if the node leads a quorum without those members.
 	Lost map[machine.NodeID]uint64 `json:"lost,omitempty"`

@@ -2,7 +2,7 @@ package datadir
 
 import "strings"
 
-// Release 234cdcbd and earlier ones make a restored or recovered cluster continue
+// Release 5 and earlier ones make a restored or recovered cluster continue
 // at numbers with 16 digits. Shorter numbers are safe only for data for which no
 // such release can have done that. The data cannot tell, because a backup or a
 // lagging survivor lacks the latest numbers. So the origin records it.
@@ -25,5 +25,5 @@ func DerivedOrigin(source, unique string) string {
 }
 
 // AllowsShortNumbers reports whether a cluster with this origin may continue at
-// numbers below those that release 234cdcbd would choose.
+// numbers below those that release 5 would choose.
 func AllowsShortNumbers(origin string) bool { return strings.HasSuffix(origin, shortSuffix) }

@@ -21,8 +21,8 @@ const (
 	// expired. It costs little more than its request did.
 	SmallResponse = 256
 	// ProtocolVersion is the first version of package transport's protocol in which a node
-	// forwards only timeouts that a caller has set. The releases from d16ed477 to 234cdcbd
-	// also forward one that they have assumed for a client of 20c9781. A node of this
+	// forwards only timeouts that a caller has set. The releases from 3 to 5
+	// also forward one that they have assumed for a client of release 2. A node of this
 	// version also reads timeouts, spans and batches without announcing them.
 	ProtocolVersion = 5
 )

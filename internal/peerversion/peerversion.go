@@ -7,7 +7,7 @@ package peerversion
 
 const (
 	// AppliedReports is the first version in which a learner tells the leader
-	// whether it has applied the log. Release dd5ee4ed has the version before it.
+	// whether it has applied the log. Release 6 has the version before it.
 	AppliedReports = 6
 	// Clocks is the first version in which a node tells the leader its time on request.
 	Clocks = 6

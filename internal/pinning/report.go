@@ -19,7 +19,7 @@ import (
 )
 
 // Kind is the kind of connection on which a host sends its Report. Releases up to
-// 234cdcbd close such a connection.
+// 5 close such a connection.
 const Kind = "host: report for a client"
 
 const (

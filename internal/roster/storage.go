@@ -46,7 +46,7 @@ type record struct {
 	Erasing bool `json:"erasing,omitempty"`
 	// Founder is the node ID that the only founder had when it last responded, or 0.
 	Founder machine.NodeID `json:"founder,omitempty"`
-	// Place is where the node has last served. Releases up to dd5ee4ed store none.
+	// Place is where the node has last served. Releases up to 6 store none.
 	Place place `json:"place,omitzero"`
 	registry
 }

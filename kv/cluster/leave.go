@@ -127,7 +127,7 @@ func (s *Store) tryHandOver(ctx context.Context, leave, stay []machine.NodeID) e
 	c := s.peerClient()
 	defer c.calls.Close()
 	return s.together(len(leave)+1, func(i int) error {
-		if i == len(leave) { // also covers nodes of release 20c9781, which serve no calls
+		if i == len(leave) { // also covers nodes of release 2, which serve no calls
 			return s.causal.HandOver(ctx, leave, stay)
 		}
 		if left, err := s.awaitLeft(ctx, c, leave[i]); !left {
@@ -141,7 +141,7 @@ func (s *Store) tryHandOver(ctx context.Context, leave, stay []machine.NodeID) e
 // eventual keys. It returns false and nil if the node serves no remote clients,
 // or is presumed dead.
 func (s *Store) awaitLeft(ctx context.Context, c *Client, id machine.NodeID) (bool, error) {
-	old := false // of release 20c9781
+	old := false // of release 2
 	for responded := s.rt.Now(); ; s.rt.Sleep(100 * time.Millisecond) {
 		soon, cancel := s.rt.WithTimeout(ctx, leaveTimeout-s.rt.Since(responded))
 		left, err := s.askHasLeft(soon, c, id)

@@ -16,7 +16,7 @@ import (
 )
 
 // The cluster ID is a hash of the cluster's name. Without a configured name,
-// release 20c9781 hashes "", and later releases hash the default name. A cluster
+// release 2 hashes "", and later releases hash the default name. A cluster
 // keeps the former, legacy ID: its upgraded members have legacyIDFile, and set
 // legacyIDKey in the metadata table for the members that join later.
 const (
@@ -52,7 +52,7 @@ func (s *Server) clusterID() uint64 {
 }
 
 // keepLegacyID reports whether the data directory has the legacy ID. It marks a
-// directory of 20c9781, which the node's start will make unrecognizable.
+// directory of release 2, which the node's start will make unrecognizable.
 func (c *Config) keepLegacyID() (bool, error) {
 	if c.Node.Dir == "" {
 		return false, nil

@@ -8,7 +8,7 @@ import (
 
 // Batch executes several Deliver commands in one log entry, exactly as if each had
 // its own. Its response has the Sends of all, and is Done even if one is Malformed.
-// Release 20c9781 does not have it.
+// Release 2 does not have it.
 type Batch struct{ Commands []Deliver }
 
 // maxBatch is the most commands that Batched puts in one Batch.

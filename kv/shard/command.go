@@ -127,7 +127,7 @@ type (
 
 	// Maintain executes a kv.Compact, kv.Resize, kv.Grant, kv.Renew or
 	// kv.Revoke. A Revoke is Blocked by branches that lock keys of the lease.
-	// Release 20c9781 has only the first two.
+	// Release 2 has only the first two.
 	Maintain struct{ Action kv.Action }
 )
 

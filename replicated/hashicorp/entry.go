@@ -21,7 +21,7 @@ const (
 )
 
 // The marks say whether a node is staged. They are no items of their own, because
-// releases up to 234cdcbd reject unknown items, but ignore marks.
+// releases up to 5 reject unknown items, but ignore marks.
 const markStaged, markUnstaged = "staged", "unstaged"
 
 func newHeader(id, term uint64, now time.Time) []byte {

@@ -21,7 +21,7 @@ import (
 
 const (
 	// greetingKind is the kind of connection that carries a greeting and its
-	// response, as JSON. Release d16ed477 closes it.
+	// response, as JSON. Release 3 closes it.
 	greetingKind    = "hashicorp: greeting"
 	greetingTimeout = 2 * time.Second
 	maxGreeting     = 1 << 20

@@ -56,7 +56,7 @@ type state struct {
 	Ahead uint64 `json:"ahead,omitempty"`
 }
 
-// A snapshot with state.Ahead has aheadFormat, because release d16ed477 would apply
+// A snapshot with state.Ahead has aheadFormat, because release 3 would apply
 // commands twice after it.
 const snapshotFormat, aheadFormat = 1, 2
 

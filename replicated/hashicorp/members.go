@@ -98,7 +98,7 @@ func (f configurationFuture) Configuration() raft.Configuration { return raft.Co
 // timeouts. A server that restarts may show a staged server as a nonvoter until
 // it has a quorum.
 //
-// Servers of 234cdcbd or older promote no staged server, and their snapshots
+// Servers of release 5 or older promote no staged server, and their snapshots
 // omit that it is staged.
 //
 // The call fails if a server that returns has not started its new node within

@@ -67,7 +67,7 @@ func (n *incarnation) promoteIfReachable(ctx context.Context, id machine.NodeID)
 
 // setStaged records whether the leader must promote a node. It does so even if this
 // server has that mark already. Others may differ, because the snapshots of releases
-// up to 234cdcbd have no marks.
+// up to 5 have no marks.
 func (r *Raft) setStaged(ctx context.Context, id machine.NodeID, staged bool) error {
 	// With Multi-Paxos, an earlier step of the change has ended its term.
 	r.awaitTerm(ctx, r.node.Load())

@@ -60,7 +60,7 @@ func refusal(f clusterid.Facts, own *survey.Description, result survey.Result, i
 }
 
 // blamesDirectory reports whether a handshake has failed because of this node's data
-// directory. Hosts of release d16ed477 and earlier respond to a survey only if they are
+// directory. Hosts of release 3 and earlier respond to a survey only if they are
 // Dynamic, but all send this text.
 func blamesDirectory(err error, self machine.NodeID) bool {
 	return errors.Is(err, transport.NotAdmitted) && strings.Contains(err.Error(), directoryid.ChangedText(self))

@@ -13,7 +13,7 @@ import (
 // CheckHandshake compares the settings in a peer's handshake with those of this node.
 // It is the transport's Compare.
 func (a *Agreement) CheckHandshake(peer machine.NodeID, shared string) error {
-	legacy := shared == "" // release 20c9781 sends none
+	legacy := shared == "" // release 2 sends none
 	var theirs settings.Values
 	if !legacy {
 		if err := json.Unmarshal([]byte(shared), &theirs); err != nil {
@@ -30,7 +30,7 @@ func (a *Agreement) CheckHandshake(peer machine.NodeID, shared string) error {
 	return nil
 }
 
-// Upgraded reports whether a peer's last handshake was that of a release after 20c9781.
+// Upgraded reports whether a peer's last handshake was that of release 3 or later.
 func (a *Agreement) Upgraded(peer machine.NodeID) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()

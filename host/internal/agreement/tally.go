@@ -20,7 +20,7 @@ type tally struct {
 	// announced has the last announcement of each peer.
 	announced map[machine.NodeID]map[uint64]settings.Values
 	// legacy has an entry for each peer whose handshake was accepted. It is true for
-	// release 20c9781, which announces nothing and counts as agreeing.
+	// release 2, which announces nothing and counts as agreeing.
 	legacy map[machine.NodeID]bool
 }
 

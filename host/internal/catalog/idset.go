@@ -10,7 +10,7 @@ import (
 )
 
 // maxListedIDs is the size up to which an idSet is stored as a list of numbers. A larger
-// one has ranges such as "7-9000". Release d16ed477 cannot decode these, so it refuses
+// one has ranges such as "7-9000". Release 3 cannot decode these, so it refuses
 // the data directory, and revives no group.
 const maxListedIDs = 4096
 

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// Channel carries each Message. Release 20c9781 takes it for a channel of a group
+	// Channel carries each Message. Release 2 takes it for a channel of a group
 	// that does not run, and drops the messages.
 	Channel uint64 = math.MaxUint64
 	// ProgressChannel carries each Progress. Older releases drop these likewise.

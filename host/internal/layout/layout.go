@@ -2,7 +2,7 @@
 // that several parts of a host need.
 //
 // The metadata files are JSON, followed by a line with a checksum. Each has a copy,
-// which replaces it if it is corrupt or missing. Release 20c9781 wrote neither
+// which replaces it if it is corrupt or missing. Release 2 wrote neither
 // checksum nor copy: its files get both at the next start.
 //
 // Package datadir must know the name of every file of the host.
@@ -31,7 +31,7 @@ const (
 	// CatalogFile lists the created and the destroyed groups. A data directory that
 	// never had such a group has no such file.
 	CatalogFile = "NODE-GROUPS"
-	// HistoryFile has the evidence of wrong data directories. Releases up to d16ed477
+	// HistoryFile has the evidence of wrong data directories. Releases up to 3
 	// ignore it.
 	HistoryFile = datadir.HistoryFile
 )

@@ -53,7 +53,7 @@ func (c Config) Reachable() bool {
 	return name != "localhost" && !net.ParseIP(name).IsLoopback()
 }
 
-// SettingsText returns Settings, marked if the cluster is restored. Release 20c9781
+// SettingsText returns Settings, marked if the cluster is restored. Release 2
 // compares the text, and so refuses the mark.
 func (c Config) SettingsText(id identity.Identity) string {
 	if !id.Restored {
@@ -72,7 +72,7 @@ func (c Config) HandshakeSettings(id identity.Identity) string {
 }
 
 // HandshakeShared returns the settings that peers compare by name. It is never "",
-// which marks release 20c9781.
+// which marks release 2.
 func (c Config) HandshakeShared() string {
 	text, _ := json.Marshal(c.Shared) // it has only strings
 	return string(text)

@@ -87,7 +87,7 @@ func (c Client) fetch(ctx context.Context, target Target, own *Description) (Res
 	}
 	r.Received = rt.Now()
 	if r.Node == 0 {
-		r.Node = target.ID // releases up to d16ed477 do not name themselves
+		r.Node = target.ID // releases up to 3 do not name themselves
 	}
 	if own != nil && r.Node == target.ID {
 		own.Send(rt, conn)

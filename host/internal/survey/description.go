@@ -29,12 +29,12 @@ type Description struct {
 	// replaced.
 	DirectoryIDs map[machine.NodeID]string `json:"folders"`
 	Addresses    map[machine.NodeID]string `json:"addresses"`
-	// Shared has the settings of the handshake. Release 20c9781 sends none.
+	// Shared has the settings of the handshake. Release 2 sends none.
 	Shared settings.Values `json:"shared"`
 	// Restored is Identity.Restored.
 	Restored bool `json:"restored,omitempty"`
 
-	// Releases up to d16ed477 send none of the following. Node is the sender.
+	// Releases up to 3 send none of the following. Node is the sender.
 	Node machine.NodeID `json:"node,omitempty"`
 	// Age is the least time since the cluster was founded, or nil if that is unknown.
 	// Unlike a date, it does not need synchronized clocks.
@@ -49,10 +49,10 @@ type Description struct {
 	Overridden map[machine.NodeID]string `json:"overridden,omitempty"`
 
 	// Quorum means that the sender reaches a quorum of its cluster. Releases up to
-	// 81f45b62 do not send it.
+	// 4 do not send it.
 	Quorum *bool `json:"quorum,omitempty"`
 
-	// Releases up to 234cdcbd send none of the following. Voters are those of the
+	// Releases up to 5 send none of the following. Voters are those of the
 	// sender's cluster, or all its members.
 	Voters []machine.NodeID `json:"voters,omitempty"`
 	// Withdrawn means that the sender is about to give way. It then claims no quorum, so
@@ -60,7 +60,7 @@ type Description struct {
 	Withdrawn bool `json:"withdrawn,omitempty"`
 
 	// Silences has the time since the sender last saw each of its present and former
-	// peers. Releases up to dd5ee4ed do not send it.
+	// peers. Releases up to 6 do not send it.
 	Silences map[machine.NodeID]time.Duration `json:"silences,omitempty"`
 }
 
@@ -128,7 +128,7 @@ func (d *Description) ReachesMajority(members []machine.NodeID) bool {
 }
 
 // foundedWithout reports whether the sender knows none of the nodes, in a cluster of
-// known age. Releases up to d16ed477 found clusters without an age. Their absent members
+// known age. Releases up to 3 found clusters without an age. Their absent members
 // are expected to run such a release, and must still be able to start.
 func (d *Description) foundedWithout(nodes []machine.NodeID) bool {
 	return d.Age != nil && !slices.ContainsFunc(nodes, d.Knows)

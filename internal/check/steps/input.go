@@ -30,7 +30,7 @@ const headerBytes = 5
 // depend on the byte before it. So a fuzzer that changes, inserts or removes bytes
 // affects only these steps and the next one.
 //
-// This is the meaning of the inputs that releases up to dd5ee4ed have saved, so it
+// This is the meaning of the inputs that releases up to 6 have saved, so it
 // must not change. [Scramble] has the later steps too.
 func Decode(data []byte) Input {
 	var header [headerBytes]byte

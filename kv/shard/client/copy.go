@@ -117,7 +117,7 @@ func (c *copier) requireSync() error {
 	return err
 }
 
-// copyFrozen copies all keys after the freeze, as release d16ed477 does.
+// copyFrozen copies all keys after the freeze, as release 3 does.
 func (c *copier) copyFrozen() error {
 	content, err := c.freeze()
 	if err != nil {

@@ -199,7 +199,7 @@ func (l *lessor) add(key string, sh *directory.Shard, rounds uint64) bool {
 	return l.rounds == rounds
 }
 
-// needsVersion reports whether a command is a grant that a node of release 20c9781
+// needsVersion reports whether a command is a grant that a node of release 2
 // might get. Such nodes have no directory, and the other commands for leases come
 // only after a grant.
 func (r *route) needsVersion(c shard.Command) bool {

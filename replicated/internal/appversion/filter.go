@@ -17,14 +17,14 @@ type FilterConfig struct {
 	Required func() uint64
 	// Founders returns the initial members.
 	Founders func() []machine.NodeID
-	// Upgraded reports whether a node's handshake has shown a release after 20c9781.
+	// Upgraded reports whether a node's handshake has shown release 3 or later.
 	Upgraded func(machine.NodeID) bool
 	// Unannounced reports whether a peer has announced no version.
 	Unannounced func(machine.NodeID) bool
 }
 
 // Filter decides which members get no entries from the leader, because they may run
-// release 20c9781. That release would skip a requirement instead of stopping. A
+// release 2. That release would skip a requirement instead of stopping. A
 // Filter is safe for concurrent use.
 //
 // In its methods, leads means that this node is the leader.

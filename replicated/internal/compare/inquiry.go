@@ -9,7 +9,7 @@ import (
 )
 
 // An inquiry requests the hashes of results that the requester does not have yet. It is
-// a request with one digest, which has no meaning. Releases up to 234cdcbd ignore that
+// a request with one digest, which has no meaning. Releases up to 5 ignore that
 // digest, and respond with maxParts hashes from their window. Later ones prefer
 // Config.Recall, and send up to maxRecalled.
 //

@@ -14,7 +14,7 @@ const Format = resulthash.Format
 // maxParts is how many digests a response has at most, unless it is one to an inquiry.
 const maxParts = 16
 
-// looseEpoch is set in the epochs of a node that knows loose hashes. Releases up to dd5ee4ed
+// looseEpoch is set in the epochs of a node that knows loose hashes. Releases up to 6
 // never set it, and reject a message with any further field.
 const looseEpoch = 1 << 63
 

@@ -88,7 +88,7 @@ func (f *Finder) noticeMove() {
 }
 
 // learnFounders compares the founders that a node reports with the known ones. Only
-// they show that nodes of release 234cdcbd have founded a cluster again.
+// they show that nodes of release 5 have founded a cluster again.
 func (f *Finder) learnFounders(reported message.Founders) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -180,7 +180,7 @@ func (s *Sender) sendFounders(ctx context.Context, c *client) {
 }
 
 // forClients returns at most replog.MostMembers members, which is all that a client
-// of release 20c9781 can decode. It leaves out learners, and overwrites members.
+// of release 2 can decode. It leaves out learners, and overwrites members.
 func forClients(members []replog.Member) []replog.Member {
 	excess := len(members) - replog.MostMembers
 	return slices.DeleteFunc(members, func(m replog.Member) bool {

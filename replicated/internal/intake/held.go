@@ -14,7 +14,7 @@ import (
 // result. The retry, in a new session, is a reference: it has the token in place
 // of the data.
 //
-// Releases up to d16ed477 ignore the token. A reference is Malformed for them, and
+// Releases up to 3 ignore the token. A reference is Malformed for them, and
 // for a leader that does not have the data. The session then sends the data again.
 
 const (

@@ -183,7 +183,7 @@ func withNewVotersAsLearners(before, after []replog.Member) []replog.Member {
 }
 
 // checkGrowth refuses to exceed replog.MostMembers while a member may run release
-// 20c9781, which cannot decode such a membership. Members that join later are ignored
+// 2, which cannot decode such a membership. Members that join later are ignored
 // by the leader until they have announced their version.
 func (p planner) checkGrowth(before, after []replog.Member) error {
 	if len(before) > replog.MostMembers {

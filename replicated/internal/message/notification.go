@@ -42,7 +42,7 @@ var (
 	// ReadsBatches announces that its sender understands a ForwardBatch.
 	ReadsBatches = Response{Outcome: rsm.Outcome{Seq: kindBatches}}
 	// PauseHellos notifies a node that a client needs no heartbeats until its next
-	// message. Nodes of release 20c9781 ignore it.
+	// message. Nodes of release 2 ignore it.
 	PauseHellos = Response{Outcome: rsm.Outcome{Seq: kindPause}}
 	// Abandoned notifies a node that a client waits only for the queries in Running, and
 	// retries its other requests elsewhere.

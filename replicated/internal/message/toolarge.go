@@ -25,7 +25,7 @@ func (r ResponseBatch) Bound(limit proposal.ResultLimit) ResponseBatch {
 }
 
 // DecodeOversized takes the head of a message that is too long to be read. Nodes of
-// dd5ee4ed and earlier send those. If it is a Response with a result, DecodeOversized
+// release 6 and earlier send those. If it is a Response with a result, DecodeOversized
 // returns what a later node would have sent.
 func DecodeOversized(head []byte) (_ Response, ok bool) {
 	r := wire.NewReader(head)

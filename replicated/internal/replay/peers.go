@@ -249,7 +249,7 @@ func (p *Peers) reachable(ids []machine.NodeID, wanted func(machine.NodeID) bool
 	return found
 }
 
-// isMute reports whether a node seems to run release 20c9781, which compares no results.
+// isMute reports whether a node seems to run release 2, which compares no results.
 func (p *Peers) isMute(id machine.NodeID) bool {
 	return p.missed[id] >= maxMissed && p.config.Connected(id) && p.config.Inquirer.Unannounced(id)
 }

@@ -3,7 +3,7 @@ package resulthash
 import "github.com/tenet-go/tenet/internal/typedresult"
 
 // A result has two hashes. The exact one covers its bytes, and is the only one that
-// releases up to dd5ee4ed know. The loose one covers the meaning of a result of Typed:
+// releases up to 6 know. The loose one covers the meaning of a result of Typed:
 // see package typedresult. For any other result, the two are equal.
 
 // Loose returns the loose hash of a result of Typed that has this exact hash.

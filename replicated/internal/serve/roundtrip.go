@@ -16,7 +16,7 @@ type roundTrip struct {
 	connected time.Time
 	// pinged is when the request with the last ping arrived, since connected.
 	pinged atomic.Int64
-	// last is the last measurement. It stays 0 for a client of release dd5ee4ed or
+	// last is the last measurement. It stays 0 for a client of release 6 or
 	// earlier, which returns no ping.
 	last atomic.Int64
 }
