@@ -28,10 +28,10 @@ func TestVersionIsACommandAndAFlag(t *testing.T) {
 }
 
 func TestSpecCheckListsNearbyModels(t *testing.T) {
-	code, out, _ := tenet(t, "", "spec", "check", "../../spec/lock/LockRules.tla")
+	code, out, _ := tenet(t, "", "spec", "check", "../../spec/lock/Mutex.tla")
 	require.NotEqual(t, exitHolds, code)
 	assert.Contains(t, out, "has no configuration")
-	assert.Contains(t, out, "Lock, Renewal, Watch, MCBatch,")
+	assert.Contains(t, out, "Lock, LockRules, Renewal, Watch, MCBatch,")
 	assert.Regexp(t, `To check one: tenet spec check \S+Lock\.tla\n`, out)
 }
 

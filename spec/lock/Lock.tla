@@ -1,18 +1,22 @@
 -------------------------------- MODULE Lock --------------------------------
 (***************************************************************************)
-(* A lock service with sessions, at the grain of the Go packages lock and  *)
-(* lock/locktest: one action for each rule of the code, of the same name.  *)
+(* A lock service with leases and clocks.  Read LockRules.tla first.  This *)
+(* module has one action for each handler in the Go packages lock and      *)
+(* lock/locktest, with the same name.                                      *)
 (*                                                                         *)
-(* The service is behind a log that is taken to be reliable, so a table    *)
-(* that applies one command after the other is enough.  The table has no   *)
-(* clock.  Its time is a number of ticks, and the next one begins when a   *)
-(* client says that it has seen the current one for Length units of its    *)
-(* own clock.  Two clocks differ by at most Apart.                         *)
+(* Each client has a session at the service, and each of its commands      *)
+(* renews that session.  When a session expires, its lock is released.     *)
+(* The client's lease is the time for which it relies on its session.  The *)
+(* lease must end first, although two clocks may differ by up to Apart.    *)
 (*                                                                         *)
-(* Messages between two nodes arrive in their order, after any time.  So a *)
-(* client that is cut off or paused is one whose messages wait.  Node 1    *)
-(* has the service, and a client like all nodes.  There is one lock, and   *)
-(* what it protects is at node 1 too, behind its guard.                    *)
+(* The service is a table that applies one command after the other; its    *)
+(* replicated log is left out.  The table has no clock, and counts ticks.  *)
+(* The next tick begins when a client reports that it has seen the current *)
+(* one for Length units of its own clock.                                  *)
+(*                                                                         *)
+(* Messages between two nodes arrive in order, after any delay, which also *)
+(* models a partitioned or paused client.  Every node has a client.  Node  *)
+(* 1 also has the service, and the one resource with its guard.            *)
 (***************************************************************************)
 EXTENDS Integers, Sequences
 
@@ -23,7 +27,7 @@ CONSTANTS
     Unlocking,      \* the clients that may give the lock back
     TTL,            \* how many ticks a session lives after the one in which it was renewed
     Length,         \* how long a tick takes, on the clock of whoever measures it
-    Span,           \* how long a client believes in its session after it has sent a command
+    Span,           \* how long a lease lasts: TTL * Length, less an allowance for Apart
     Apart,          \* how much two clocks may differ
     Until,          \* the last reading of a clock
     MaxCrashes      \* how often clients other than the first may crash
@@ -33,7 +37,7 @@ VARIABLES
     table,          \* the state of the service
     highest,        \* the highest token that the guard has seen
     client,         \* the state of each client
-    sent,           \* sent[i][j] are the messages from j to i on their way
+    sent,           \* sent[i][j] are the messages in flight from j to i
     crashes         \* how many crashes there were
 
 vars == <<clock, table, highest, client, sent, crashes>>
@@ -41,7 +45,8 @@ vars == <<clock, table, highest, client, sent, crashes>>
 Max(a, b) == IF a > b THEN a ELSE b
 
 -----------------------------------------------------------------------------
-\* The table.  Its queue has the holder first, with a token, and then those that wait.
+\* The table.  tick is its time, and last is the latest token.  renewed[i] is the tick in which the session of client i was last
+\* renewed, or 0 once it has expired.  queue has the holder first, with its token, and then the waiting clients.
 
 \* The lock is given to the first in the queue.
 Settled(t) ==
@@ -61,7 +66,7 @@ Passed(t, seen) ==
 
 Queued(t, i) == \E k \in DOMAIN t.queue : t.queue[k].client = i
 
-\* The table after a command of client i.
+\* The table after command m of client i.  The command may end a tick, and it renews the session unless that has expired.
 Applied(i, m) ==
     LET passed == Passed(table, m.seen)
         t == [passed EXCEPT !.renewed[i] = passed.tick]
@@ -70,6 +75,7 @@ Applied(i, m) ==
          [] m.type = "get" /\ Queued(t, i) -> t
          [] OTHER -> Settled([t EXCEPT !.queue = Append(@, [client |-> i, token |-> 0])])
 
+\* The response to command m, which has led to table t.  It repeats m.at, the time at which the client sent m.
 Told(i, m, t) ==
     LET holds == t.queue # << >> /\ t.queue[1].client = i
         outcome == CASE t.renewed[i] = 0 -> "gone"
@@ -78,7 +84,9 @@ Told(i, m, t) ==
     IN [type |-> "told", at |-> m.at, outcome |-> outcome, tick |-> t.tick, token |-> IF outcome = "granted" THEN t.queue[1].token ELSE 0]
 
 -----------------------------------------------------------------------------
-\* Clients.  All but the first have seen the first tick from the beginning.
+\* Clients.  until is the end of a client's lease.  tick is the latest tick that it has seen, and since is when it first saw that
+\* tick.  busy means that it waits for a response, and over that it has unlocked or lost its session.
+\* All clients but the first have seen tick 1 from the beginning.
 
 Fresh(i) ==
     [up |-> TRUE, until |-> 0, tick |-> IF i = 1 THEN 0 ELSE 1, since |-> 0, token |-> 0, gets |-> Gets[i],
@@ -92,9 +100,10 @@ Holds(i) == Up(i) /\ client[i].token # 0 /\ clock[i] < client[i].until
 \* The tick that client i has seen for long enough to be over, or 0.
 Seen(i) == IF clock[i] - client[i].since >= Length THEN client[i].tick ELSE 0
 
-\* The messages on their way after node i has sent m to node 1.
+\* The messages in flight after node i has sent m to node 1.
 Sending(i, m) == [sent EXCEPT ![1][i] = Append(@, m)]
 
+\* Client i asks for the lock.  Asking again renews its session.
 \* Go: get
 Get(i) ==
     /\ Up(i)
@@ -103,7 +112,7 @@ Get(i) ==
     /\ sent' = Sending(i, [type |-> "get", at |-> clock[i], seen |-> Seen(i)])
     /\ UNCHANGED <<clock, table, highest, crashes>>
 
-\* Client i looks whether it holds the lock, and writes.
+\* Client i checks its lease, and sends a write with its token.
 \* Go: use
 Use(i) ==
     /\ i \in Using
@@ -113,7 +122,7 @@ Use(i) ==
     /\ sent' = Sending(i, [type |-> "write", token |-> client[i].token])
     /\ UNCHANGED <<clock, table, highest, crashes>>
 
-\* Client i stops to believe that it holds the lock, and gives it back.
+\* Client i stops relying on the lock, and then releases it.
 \* Go: unlock
 Unlock(i) ==
     /\ i \in Unlocking
@@ -123,18 +132,20 @@ Unlock(i) ==
     /\ sent' = Sending(i, [type |-> "release", at |-> clock[i], seen |-> Seen(i)])
     /\ UNCHANGED <<clock, table, highest, crashes>>
 
-\* An answer arrives at client i.
+\* Client i receives a response.  It counts its lease from when it sent the command, since the table cannot have renewed the
+\* session before that.  The response itself may be of any age.
 \* Go: handleTold
 HandleTold(i) ==
     /\ Up(i)
     /\ sent[i][1] # << >>
     /\ LET m == Head(sent[i][1])
+           leaseEnd == m.at + Span
            n == [client[i] EXCEPT !.busy = FALSE, !.tick = Max(@, m.tick), !.since = IF m.tick > client[i].tick THEN clock[i] ELSE @]
        IN /\ m.type = "told"
           /\ client' = [client EXCEPT ![i] =
                 CASE m.outcome = "gone" -> [n EXCEPT !.token = 0, !.over = TRUE]
-                  [] m.outcome = "granted" -> [n EXCEPT !.until = Max(@, m.at + Span), !.token = m.token]
-                  [] OTHER -> [n EXCEPT !.until = Max(@, m.at + Span)]]
+                  [] m.outcome = "granted" -> [n EXCEPT !.until = Max(@, leaseEnd), !.token = m.token]
+                  [] OTHER -> [n EXCEPT !.until = Max(@, leaseEnd)]]
     /\ sent' = [sent EXCEPT ![i][1] = Tail(@)]
     /\ UNCHANGED <<clock, table, highest, crashes>>
 
@@ -165,7 +176,7 @@ HandleWrite(i) ==
 -----------------------------------------------------------------------------
 \* The environment.
 
-\* Time passes for i.
+\* The clock of client i advances by one unit.  (This is not a tick of the table: see Passed.)
 Tick(i) ==
     /\ clock[i] < Until
     /\ \A j \in Clients : clock[i] + 1 - clock[j] <= Apart
@@ -256,7 +267,7 @@ RefinesMutex == Abstract!Spec
 \* expire.
 FairSpec == Spec /\ \A i \in Clients : WF_vars(HandleAsk(i)) /\ WF_vars(HandleTold(i)) /\ WF_vars(HandleWrite(i))
 
-\* Who waits when client 1 gives the lock back gets it.
+\* A client that is waiting when client 1 releases the lock gets it.
 PassesOn == \A i \in Clients \ {1} : (client[1].over /\ Queued(table, i)) ~> Holder = i
 
 -----------------------------------------------------------------------------

@@ -1,50 +1,60 @@
 ----------------------------- MODULE LockRules ------------------------------
 (***************************************************************************)
-(* The rules of a lock service with fencing tokens, and of the guards that *)
-(* check the tokens.  Proof.tla proves the properties at the end for any   *)
-(* number of resources, grants and tokens.                                 *)
+(* A lock service with fencing tokens, like the sequencers of Chubby       *)
+(* (Burrows 2006).                                                         *)
 (*                                                                         *)
-(* A resource is whatever one guard protects: there is one for each lock,  *)
-(* and one for each permit of a semaphore.  The service is one state       *)
-(* machine, on a replicated log that is assumed to be correct.  It hands   *)
-(* out grants, each for one resource and with a token.  A grant is either  *)
-(* exclusive (Lock, Acquire) or shared (RLock).                            *)
+(* A lock alone does not protect a resource.  The holder may pause, lose   *)
+(* the lock to another client, and then wake up and write.  So:            *)
 (*                                                                         *)
-(* There are no clocks, and clients follow no rules.  The service may end  *)
-(* any grant at any time, without notice.  A call may reach a guard under  *)
-(* any grant that was ever issued, at any later time and any number of     *)
-(* times, and may run for any length of time.  That covers expiry, paused  *)
-(* clients, and delayed or duplicated writes.  Tokens are not forged.      *)
+(*   1. The service gives each new holder a larger number, its token.      *)
+(*   2. A client sends its token with each call to the resource.           *)
+(*   3. A guard in front of the resource remembers the highest token that  *)
+(*      it has seen, and refuses calls with a lower one.                   *)
+(*                                                                         *)
+(* A grant is one client's hold on one lock, from start to end.  It stands *)
+(* for that client too: clients have no state here, and follow no rules.   *)
+(* A client may call under its grant at any time, even long after the      *)
+(* grant has ended.  That covers paused clients, and delayed or duplicated *)
+(* calls.  The one thing that a client cannot do is to forge a token.      *)
+(*                                                                         *)
+(* There are no clocks: the service may end a grant at any time.  So the   *)
+(* properties hold even if leases are timed wrongly.  For mistakes in the  *)
+(* timing of leases, run the second model, MCRenew.tla.                    *)
+(*                                                                         *)
+(* Proof.tla proves the properties at the end for any number of resources, *)
+(* grants and tokens.  LockRules.cfg is a small model for TLC, and         *)
+(* README.md lists mistakes to try in it.                                  *)
 (***************************************************************************)
 EXTENDS Integers
 
 CONSTANTS
-    Resource,
-    Grant,      \* names for grants
-    Token,
-    None
+    Resource,   \* what locks protect; each has its own lock and its own guard
+                \* (each permit of a semaphore counts as one resource)
+    Grant,      \* names for grants, each used at most once
+    Token,      \* the numbers that can be tokens; no grant gets 0
+    None        \* the resource of a grant that is not issued yet
 
 ASSUME Token \subseteq Nat /\ 0 \in Token
 ASSUME None \notin Resource
 
 VARIABLES
-    \* The service.
-    last,       \* no token above this one has been issued
-    held,       \* the grants that have not ended
+    \* The service.  It is one state machine, whose replication is left out.
+    last,       \* its counter: no token above this one has been issued
+    held,       \* the grants that are issued and have not ended
 
-    \* What the service has told clients.  It never changes once issued.
-    issued,     \* all grants so far
-    resource,   \* resource[g] is what grant g is for
+    \* What the service has told clients.  They keep it after a grant ends.
+    issued,     \* the grants that were ever issued
+    resource,   \* resource[g] is the resource that grant g locks
     token,      \* token[g] is its fencing token
-    shared,     \* the grants that are shared
+    shared,     \* the grants of read locks; all others are exclusive
 
     \* The guards.
     highest,    \* highest[r] is the highest token that has reached r's guard
-    running,    \* the grants under which a call runs inside a guard
+    running,    \* the grants with a call that is past the guard, and still runs
 
-    \* History, which no rule reads.
-    earlier,    \* <<g, h>>: g was issued before h, for the same resource
-    admitted    \* the grants under which a call has ever run
+    \* History.  It is only there to state the properties.
+    earlier,    \* has <<g, h>> if g was issued before h, for the same resource
+    admitted    \* the grants with a call that has ever passed the guard
 
 grants == <<issued, resource, token, shared, earlier>>
 guards == <<highest, running, admitted>>
@@ -77,7 +87,8 @@ Init ==
 -----------------------------------------------------------------------------
 \* The service.
 
-\* The effect of issuing grant g for resource r with token t.
+\* The effect of issuing grant g for resource r with token t.  Acquire and Join
+\* say when the service may do so.
 Issue(g, r, t, isShared) ==
     /\ held' = held \cup {g}
     /\ issued' = issued \cup {g}
@@ -87,8 +98,8 @@ Issue(g, r, t, isShared) ==
     /\ earlier' =
            earlier \cup {<<e, g>> : e \in {e \in issued : resource[e] = r}}
 
-\* A free resource is granted with a token above all earlier ones.  The order
-\* in which waiting clients are served does not matter for safety.
+\* A client gets the lock of r, which nobody holds.  Its token t is above all
+\* earlier ones.  There is no queue: safety does not depend on who is next.
 Acquire(g, r, t, isShared) ==
     /\ g \notin issued
     /\ \A h \in held : resource[h] # r
@@ -97,7 +108,8 @@ Acquire(g, r, t, isShared) ==
     /\ Issue(g, r, t, isShared)
     /\ UNCHANGED guards
 
-\* A shared grant g joins a shared grant h that is held, and gets its token.
+\* A reader g joins a reader h that holds the lock.  Both have the same token,
+\* so that the guard refuses neither because of the other.
 Join(g, h) ==
     /\ g \notin issued
     /\ h \in held
@@ -105,29 +117,34 @@ Join(g, h) ==
     /\ Issue(g, resource[h], token[h], TRUE)
     /\ UNCHANGED <<last, guards>>
 
-\* A grant ends: it is released, or its session is closed or expires.
+\* A grant ends: its client unlocks, or its lease expires.  The guard is not
+\* told, and the client may not know either.
 End(g) ==
     /\ held' = held \ {g}
     /\ UNCHANGED <<last, grants, guards>>
 
-\* The counter skips ahead: it also numbers sessions, and follows wall clocks.
+\* The counter skips ahead, so tokens need not be consecutive.  (The Go code
+\* also takes session IDs from this counter, and raises it to the wall clock.)
 Skip(t) ==
     /\ t > last
     /\ last' = t
     /\ UNCHANGED <<held, grants, guards>>
 
 -----------------------------------------------------------------------------
-\* The guards.  A guard sees only the tokens of the calls that reach it.
+\* The guards.  A guard never asks the service who holds the lock.  It sees only
+\* the tokens of the calls, such as writes, that reach it.
 
-\* A call arrives with a higher token.  From now on the guard refuses lower
-\* ones, even if this call gives up before it runs.
+\* A call arrives with a higher token than the guard has seen.  From now on the
+\* guard refuses lower tokens, even if this call gives up before it runs.
 Raise(r, t) ==
     /\ t > highest[r]
     /\ highest' = [highest EXCEPT ![r] = t]
     /\ UNCHANGED <<last, held, grants, running, admitted>>
 
-\* A call begins to run if it has the highest token, and no call with another
-\* token still runs.
+\* A call under grant g passes the guard of r, and begins to run.  Its token
+\* must be the highest that the guard has seen: this is the fencing check.  It
+\* must also wait for running calls with another token, since a call of the
+\* previous holder may have passed the check and not have finished.
 Enter(g, r) ==
     /\ resource[g] = r
     /\ token[g] = highest[r]
@@ -136,7 +153,7 @@ Enter(g, r) ==
     /\ admitted' = admitted \cup {g}
     /\ UNCHANGED <<last, held, grants, highest>>
 
-\* The last running call under g returns.
+\* The calls under g finish, after any length of time.
 Leave(g) ==
     /\ running' = running \ {g}
     /\ UNCHANGED <<last, held, grants, highest, admitted>>
@@ -161,7 +178,7 @@ Conflict(g, h) ==
     /\ resource[g] = resource[h]
     /\ ~(g \in shared /\ h \in shared)
 
-\* The service never has conflicting holders.
+\* At the service, a lock has one exclusive holder, or only readers, or nobody.
 ExclusiveGrants == \A g, h \in held : ~Conflict(g, h)
 
 \* The tokens of a resource never decrease, and a grant has a larger token than
@@ -171,8 +188,8 @@ TokensGrow ==
         /\ token[g] <= token[h]
         /\ Conflict(g, h) => token[g] < token[h]
 
-\* Calls under conflicting grants never overlap, whether or not the grants have
-\* ended meanwhile.
+\* At the resource, calls under conflicting grants never overlap, even if a
+\* client goes on after its grant has ended.
 MutualExclusion == \A g, h \in running : ~Conflict(g, h)
 
 \* Once a call under h has begun, no call runs under an earlier grant that
