@@ -1,38 +1,46 @@
 ------------------------------- MODULE Paxos -------------------------------
 (***************************************************************************)
-(* The rules of single-decree Paxos (Lamport, "Paxos Made Simple", section *)
-(* 2.2) with flexible quorums (Howard, Malkhi and Spiegelman, "Flexible    *)
-(* Paxos"). Each ballot has one proposer, which never reuses it.           *)
+(* Single-decree Paxos, as in section 2.2 of Lamport's "Paxos Made         *)
+(* Simple". A ballot is the paper's proposal number, and to vote in a      *)
+(* ballot is to accept its proposal. Each ballot has one proposer.         *)
 (*                                                                         *)
-(* The state of an acceptor is that of its disk: a write takes effect here *)
-(* when it is synced, and one that a crash loses has never happened.       *)
+(* There are no messages. A node acts on the state of another node, as if  *)
+(* it had received a message about that state:                             *)
 (*                                                                         *)
-(* There are no messages. A promise reports the last vote of an acceptor   *)
-(* below a ballot. The acceptor then votes in no lower ballot, so these    *)
-(* votes never change, and phase 2a reads them directly.                   *)
+(*     prepare request (1a)    no step, since it may be sent at any time   *)
+(*     promise (1b)            Phase1b sets promised[a]                    *)
+(*     accept request (2a)     Phase2a sets proposed[b]                    *)
+(*     accepted (2b)           Phase2b adds to voted[a]                    *)
 (*                                                                         *)
-(* Proof.cfg proves Agreement. Synod refines this module, which refines    *)
-(* Voting.                                                                 *)
+(* A delayed message is a step that is taken late, and a lost message is a *)
+(* step that is never taken. A crash is no step either: the variables are  *)
+(* what is on disk, and a write counts only once it is synced.             *)
+(*                                                                         *)
+(* Paxos.cfg is a small model, and README.md lists mistakes to try on it.  *)
+(* Proof.cfg proves Agreement for any size.                                *)
 (***************************************************************************)
 EXTENDS Integers
 
 CONSTANTS
     Acceptors,
-    Phase1Quorums,
-    Phase2Quorums,
-    Values,     \* positive numbers
-    Last        \* ballots are the numbers from 1 to Last
+    Phase1Quorums,  \* the sets of acceptors whose promises allow a proposal
+    Phase2Quorums,  \* the sets of acceptors whose votes choose a value
+    Values,         \* positive numbers, since 0 stands for "no value"
+    Last            \* ballots are the numbers from 1 to Last
 
 ASSUME Values \subseteq Nat /\ Last \in Nat
 ASSUME Phase1Quorums \subseteq SUBSET Acceptors /\ Phase1Quorums # {}
 ASSUME Phase2Quorums \subseteq SUBSET Acceptors
-\* Quorums of the same phase need not intersect.
+\* The paper uses majorities in both phases. It is enough that each quorum of
+\* phase 1 intersects each quorum of phase 2 (Howard, Malkhi and Spiegelman,
+\* "Flexible Paxos").
 ASSUME \A P \in Phase1Quorums, Q \in Phase2Quorums : P \cap Q # {}
 
 VARIABLES
-    promised,   \* promised[a]: acceptor a votes in no lower ballot
+    promised,   \* promised[a]: the highest ballot that a has promised, or 0
     proposed,   \* proposed[b]: the value proposed in ballot b, or 0
-    voted       \* voted[a]: history, all ballots in which a has voted
+    voted       \* voted[a]: all ballots in which acceptor a has voted.
+                \* A vote in ballot b is a vote for the value proposed[b].
 
 vars == <<promised, proposed, voted>>
 
@@ -49,31 +57,47 @@ Init ==
     /\ voted = [a \in Acceptors |-> {}]
 
 -----------------------------------------------------------------------------
-\* Acceptor a promises to vote in no ballot below b.
+\* Phase 1b: acceptor a answers the prepare request of ballot b. It promises
+\* never again to vote in a ballot below b.
 Phase1b(a, b) ==
     /\ b > promised[a]
     /\ promised' = [promised EXCEPT ![a] = b]
     /\ UNCHANGED <<proposed, voted>>
 
-\* The ballots below b in which members of Q have voted.
+\* The ballots below b in which members of Q have voted. In the paper, each
+\* promise reports the highest of the acceptor's votes. Once an acceptor has
+\* promised b, its votes below b cannot change. So reading them later gives the
+\* same result as reading its promise.
 VotesBelow(Q, b) == {c \in Ballots : c < b /\ \E a \in Q : c \in voted[a]}
 
 IsHighest(c, S) == \A d \in S : d <= c
 
-\* The proposer of ballot b proposes v. A quorum has promised, and v is the
-\* value of its highest vote, or any value if it has not voted.
+\* The paper's rule P2c. If no member of Q has voted below ballot b, then v may
+\* be any value. Otherwise v must be the value of the highest of those votes,
+\* because that value may already be chosen.
+RespectsVotes(Q, b, v) ==
+    LET votes == VotesBelow(Q, b) IN
+    \/ votes = {}
+    \/ \E c \in votes :
+         /\ IsHighest(c, votes)
+         /\ v = proposed[c]
+
+\* Phase 2a: the proposer of ballot b asks the acceptors to vote for v. It does
+\* so only once, and only when a quorum Q has promised. An acceptor that has
+\* promised a higher ballot counts too, since it cannot vote below b either.
 Phase2a(b, v) ==
     /\ proposed[b] = 0
     /\ \E Q \in Phase1Quorums :
          /\ \A a \in Q : promised[a] >= b
-         /\ LET votes == VotesBelow(Q, b) IN
-            \/ votes = {}
-            \/ \E c \in votes : IsHighest(c, votes) /\ v = proposed[c]
+         /\ RespectsVotes(Q, b, v)
     /\ proposed' = [proposed EXCEPT ![b] = v]
     /\ UNCHANGED <<promised, voted>>
 
-\* Acceptor a votes in ballot b, and promises ballot c. Usually c is b, but one
-\* sync may cover a vote and a later promise.
+\* Phase 2b: acceptor a votes for the proposal of ballot b, unless it has
+\* promised a higher ballot. Its promise becomes c.
+\*
+\* On a first reading, take c to be b. A higher c is a vote followed at once by
+\* Phase1b(a, c), which the Go code may write to disk with one sync.
 Phase2b(a, b, c) ==
     /\ proposed[b] # 0
     /\ promised[a] <= b
@@ -90,27 +114,51 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-\* A quorum has voted in ballot b.
+\* The properties that Paxos.cfg checks.
+
+\* The proposal of ballot b is chosen: a quorum has voted in that one ballot.
 Chosen(b) == \E Q \in Phase2Quorums : \A a \in Q : b \in voted[a]
 
-\* At most one value is chosen.
+\* Only one value is chosen. Several ballots may choose it.
 Agreement == \A b, c \in Ballots :
     Chosen(b) /\ Chosen(c) => proposed[b] = proposed[c]
 
------------------------------------------------------------------------------
-\* The inductive invariant, from which Agreement follows.
+\* An acceptor that votes in a ballot also promises that ballot. A real acceptor
+\* needs this because it stores only its last vote: without the promise, a
+\* delayed request of a lower ballot could overwrite that vote. Agreement cannot
+\* show this mistake here, because voted[a] keeps every vote.
+VoteIsPromise ==
+    [][\A a \in Acceptors :
+         \A b \in voted'[a] \ voted[a] : promised'[a] >= b]_vars
 
-\* A quorum has voted in ballot b, or still can.
+-----------------------------------------------------------------------------
+\* Why Agreement holds. Inductive is true at first, every step keeps it true,
+\* and it implies Agreement. You need not read this to run the model.
+
+\* Ballot b is chosen, or may still be: each member of some quorum has voted in
+\* b, or is still allowed to.
 Choosable(b) == \E Q \in Phase2Quorums :
     \A a \in Q : b \in voted[a] \/ promised[a] <= b
 
-\* A vote is for a proposal, and is not above the promise of its acceptor.
+\* If an acceptor has voted in ballot b, then b has a proposal, and the acceptor
+\* has promised b or a higher ballot.
 VotesAreProposed == \A a \in Acceptors :
     \A b \in voted[a] : proposed[b] # 0 /\ b <= promised[a]
 
-\* Below the ballot of a proposal, no other value can be chosen.
+\* Once ballot b has a proposal, each lower ballot c either has the same value,
+\* or can never be chosen.
 ProposalsAreSafe == \A b, c \in Ballots :
     proposed[b] # 0 /\ c < b /\ Choosable(c) => proposed[c] = proposed[b]
 
 Inductive == VotesAreProposed /\ ProposalsAreSafe
+
+-----------------------------------------------------------------------------
+\* A small model, for Paxos.cfg. It is Spec with c = b in Phase2b, as in the
+\* paper. It reaches the same states, and its traces are easier to read.
+SmallNext == \E b \in Ballots :
+    \/ \E a \in Acceptors : Phase1b(a, b)
+    \/ \E v \in Values : Phase2a(b, v)
+    \/ \E a \in Acceptors : Phase2b(a, b, b)
+
+SmallSpec == Init /\ [][SmallNext]_vars
 =============================================================================
