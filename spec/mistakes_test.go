@@ -17,7 +17,10 @@ import (
 
 // firstModules are the modules that a reader of each protocol begins with. The
 // README beside each has a table of mistakes, which these tests make.
-var firstModules = []string{}
+var firstModules = []string{
+	"multipaxos/FixedRules.tla",
+	"paxos/Paxos.tla",
+}
 
 // TestMistakesApply is fast, so that each change to a module is compared with its table.
 func TestMistakesApply(t *testing.T) {
