@@ -33,6 +33,8 @@ var (
 	mistakeRow  = regexp.MustCompile("^\\| (.+) \\| (.+) \\| `(\\w+)` \\| `(\\w+)` \\| (\\d+) \\|$")
 	removal     = regexp.MustCompile("^in `(\\w+)`, remove the line with `([^`]+)`$")
 	replacement = regexp.MustCompile("^in `(\\w+)`, replace `([^`]+)` with `([^`]+)`$")
+	// otherModule precedes edits that are not in the first module.
+	otherModule = regexp.MustCompile("^`(\\w+\\.tla)`: (.+)$")
 )
 
 // mistakesOf reads the table in the README beside a module.
@@ -50,10 +52,16 @@ func mistakesOf(t *testing.T, module string) (all []mistake) {
 		steps, err := strconv.Atoi(cells[5])
 		require.NoError(t, err)
 
+		file, edits := module, cells[2]
+		if parts := otherModule.FindStringSubmatch(edits); parts != nil {
+			file = filepath.Join(filepath.Dir(module), parts[1])
+			edits = parts[2]
+		}
+
 		all = append(all, mistake{
 			name:     cells[1],
-			module:   module,
-			edits:    strings.Split(cells[2], "; "),
+			module:   file,
+			edits:    strings.Split(edits, "; "),
 			model:    cells[3],
 			property: cells[4],
 			steps:    steps,

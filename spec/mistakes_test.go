@@ -18,8 +18,10 @@ import (
 // firstModules are the modules that a reader of each protocol begins with. The
 // README beside each has a table of mistakes, which these tests make.
 var firstModules = []string{
+	"lock/LockRules.tla",
 	"multipaxos/FixedRules.tla",
 	"paxos/Paxos.tla",
+	"twopc/TwoPhaseCommitRules.tla",
 }
 
 // TestMistakesApply is fast, so that each change to a module is compared with its table.
