@@ -47,6 +47,8 @@ type watcher struct {
 	// A malformed command has no Op.
 	commands proof.Map[string, Command]
 	answers  proof.Map[string, Answer]
+	// saved is the snapshot that Restore reads.
+	saved fields
 }
 
 func isShared(r request) bool { return r.limit == Unlimited }

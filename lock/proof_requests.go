@@ -67,8 +67,7 @@ func listsRequest(old []place, at int, more []place, s *session, isRestoring boo
 	proof.Assert("the arguments are valid", s != nil && w != nil && 0 <= at && at <= len(old) && len(more) == 1)
 	before, added, wasListed := proof.Now(), more[0], w.isListedIn(old)
 	isInPlace := (at == 0 || old[at-1].number < added.number) && (at == len(old) || added.number < old[at].number)
-	// readRequest also lists a duplicate, after it has rejected the snapshot.
-	isWatched := s.id == w.holder.session && (isInPlace || !isRestoring)
+	isWatched := s.id == w.holder.session
 	if isWatched {
 		areSorted(old)
 		proof.Assert("a request is listed in its place", isInPlace)

@@ -15,7 +15,6 @@ import (
 
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
-	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // The steps of the proof run on random logs, once for each holder that a log has.
@@ -41,6 +40,7 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 			}
 		})
 	}
+	t.Run("Reader", rapid.MakeCheck(checkReader))
 	t.Run("Span", rapid.MakeCheck(checkSpan))
 	t.Run("Lease", func(t *testing.T) { runLeases(t, calls) })
 	t.Run("Guard", func(t *testing.T) { runGuard(t, calls) })
@@ -92,7 +92,7 @@ func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
 		w.live = w.sessionIn(table) // as decides does
 		invariant(table, w)
 		if random.IntN(10) == 0 {
-			restoreInParts(t, table, w)
+			runRestore(t, random, table, w)
 			restored := NewTable()
 			require.NoError(t, restored.Restore(bytes.NewReader(written(t, table))))
 			table = restored
@@ -104,30 +104,6 @@ func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
 			listsLocks(table, w)
 			tableRenumbers(table, "backup", time.Unix(1, 0), w)
 		}
-	}
-}
-
-// restoreInParts runs the theorems about Restore on the sessions of a table, and on
-// the holders of the watched lock.
-func restoreInParts(t *testing.T, table *Table, w *watcher) {
-	saved := []uint64{uint64(len(table.sessions))}
-	for _, s := range table.sessions {
-		isLast := uint64(0)
-		if s.last {
-			isLast = 1
-		}
-		saved = append(saved, s.id, s.ttl, s.renewed, isLast)
-	}
-	valueAt := func(i int) uint64 { return saved[i] }
-	r := wire.NewReader(wire.AppendUints(nil, saved...))
-	restored := restoresSessions(r, table.tick, table.last, valueAt)
-	require.NoError(t, r.End())
-
-	for _, h := range w.holders(table) {
-		saved = []uint64{h.session, h.number, h.limit, uint64(h.grant.Token), h.grant.Permit}
-		r = wire.NewReader(wire.AppendString(wire.AppendUints(nil, saved...), h.note))
-		restoresRequest(restored, r, w.name, valueAt, w)
-		require.NoError(t, r.End())
 	}
 }
 

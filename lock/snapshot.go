@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -54,20 +55,15 @@ const (
 )
 
 // Restore implements rsm.StateMachine. It rejects a malformed or inconsistent
-// snapshot.
+// snapshot, and then leaves the table unchanged.
 func (t *Table) Restore(in io.Reader) error {
-	b, err := io.ReadAll(in)
+	r, err := openSnapshot(in)
 	if err != nil {
-		return fmt.Errorf("lock: read a snapshot: %w", err)
+		return err
 	}
-	rest, found := strings.CutPrefix(string(b), snapshotFormat)
-	if !found {
-		return fmt.Errorf("lock: a snapshot begins with %.40q, expected %q", b, snapshotFormat)
-	}
-	r := wire.NewReader([]byte(rest))
 	restored := NewTable()
 	restored.tick, restored.last = r.Uvarint("tick"), r.Uvarint("last number")
-	if restored.tick == 0 || restored.last > 2*maxWall {
+	if restored.tick == 0 || restored.tick > math.MaxInt64 || restored.last > math.MaxInt64 {
 		r.Fail("inconsistent header: tick %d, last number %d", restored.tick, restored.last)
 	}
 	restored.readSessions(r)
@@ -82,6 +78,19 @@ func (t *Table) Restore(in io.Reader) error {
 	}
 	*t = *restored
 	return nil
+}
+
+// openSnapshot returns a reader of what follows the format.
+func openSnapshot(in io.Reader) (*wire.Reader, error) {
+	b, err := io.ReadAll(in)
+	if err != nil {
+		return nil, fmt.Errorf("lock: read a snapshot: %w", err)
+	}
+	rest, found := strings.CutPrefix(string(b), snapshotFormat)
+	if !found {
+		return nil, fmt.Errorf("lock: a snapshot begins with %.40q, expected %q", b, snapshotFormat)
+	}
+	return wire.NewReader([]byte(rest)), nil
 }
 
 func (t *Table) readSessions(r *wire.Reader) {
@@ -102,34 +111,66 @@ func (t *Table) readSessions(r *wire.Reader) {
 func (t *Table) readLocks(r *wire.Reader) {
 	before := ""
 	for range r.CountOf("number of locks", lockSize) {
-		name, q := r.String("name"), &queue{}
-		if name <= before {
+		name := r.String("name")
+		// Unlike <=, strings.Compare can have a contract in the proof.
+		if strings.Compare(name, before) <= 0 {
 			r.Fail("lock %.40q cannot follow lock %.40q: names must be in ascending order", name, before)
 		}
 		before = name
-		holders := r.CountOf("number of holders", requestSize)
-		if holders == 0 {
-			r.Fail("lock %.40q has no holder", name)
-		}
-		for range holders {
-			one := t.readRequest(r, name)
-			if n := len(q.holding); one.grant.Token == 0 || !q.fits(&one) || n > 0 && q.holding[n-1].grant.Permit >= one.grant.Permit {
-				r.Fail("lock %.40q has a holder that is invalid or conflicts with the %d holders before it", name, n)
-			}
-			q.holding = append(q.holding, one)
-		}
-		for range r.CountOf("number of waiters", requestSize) {
-			one := t.readRequest(r, name)
-			if one.grant != (Grant{}) || len(q.waiting) == 0 && q.fits(&one) {
-				r.Fail("lock %.40q has a waiter that has a grant or should have been granted the lock", name)
-			}
-			q.waiting = append(q.waiting, one)
-		}
+		q := t.readQueue(r, name)
 		if r.Failed() {
 			return
 		}
 		t.locks[name] = q
 	}
+}
+
+func (t *Table) readQueue(r *wire.Reader, lock string) *queue {
+	q := &queue{}
+	holders := r.CountOf("number of holders", requestSize)
+	if holders == 0 {
+		r.Fail("lock %.40q has no holder", lock)
+	}
+	for range holders {
+		one := t.readRequest(r, lock)
+		if !q.fits(&one) || !q.allowsPermit(&one) || !q.allowsToken(&one) {
+			r.Fail("lock %.40q has a holder with token %d and permit %d that is invalid or conflicts with the %d holders before it",
+				lock, uint64(one.grant.Token), one.grant.Permit, len(q.holding))
+		}
+		q.holding = append(q.holding, one)
+	}
+	waiters := r.CountOf("number of waiters", requestSize)
+	for range waiters {
+		one := t.readRequest(r, lock)
+		if one.grant != (Grant{}) || len(q.waiting) == 0 && q.fits(&one) {
+			r.Fail("lock %.40q has a waiter that has a grant or should have been granted the lock", lock)
+		}
+		q.waiting = append(q.waiting, one)
+	}
+	return q
+}
+
+// allowsPermit reports whether a restored holder's permit is within its limit,
+// and above those of the holders before it.
+func (q *queue) allowsPermit(r *request) bool {
+	if r.grant.Permit >= r.limit {
+		return false
+	}
+	n := len(q.holding)
+	return n == 0 || q.holding[n-1].grant.Permit < r.grant.Permit
+}
+
+// allowsToken reports whether hold can have given a restored holder its token.
+// Shared holders all have the same one, and any other holder has its own.
+func (q *queue) allowsToken(r *request) bool {
+	token := r.grant.Token
+	if token == 0 {
+		return false
+	}
+	if r.limit == Unlimited && len(q.holding) > 0 {
+		return token == q.holding[0].grant.Token
+	}
+	return !slices.ContainsFunc(q.holding, func(h request) bool { return h.grant.Token == token })
 }
 
 // readRequest reads a request, and gives it to its session.
@@ -145,6 +186,7 @@ func (t *Table) readRequest(r *wire.Reader, lock string) request {
 	at, found := s.find(one.number)
 	if found || one.number == 0 || one.limit == 0 || uint64(one.grant.Token) > t.last {
 		r.Fail("request %d of session %d with token %d is invalid", one.number, one.session, one.grant.Token)
+		return one
 	}
 	s.requests = slices.Insert(s.requests, at, place{one.number, lock})
 	return one

@@ -166,6 +166,44 @@ func TestRestoreRejectsARequestOfAnUnknownSession(t *testing.T) {
 	require.ErrorContains(t, NewTable().Restore(bytes.NewReader(written(t, table))), `has a request for lock "a"`)
 }
 
+// No command leads to these states, so only a corrupt snapshot has them.
+func TestRestoreRejectsABrokenInvariant(t *testing.T) {
+	const badHolder = `lock "a" has a holder with token`
+	for _, c := range []struct {
+		name    string
+		limit   uint64
+		corrupt func(table *Table, holders []request)
+		want    string
+	}{
+		{"two holders of a semaphore have one token", 3, func(_ *Table, h []request) { h[2].grant.Token = h[1].grant.Token }, badHolder},
+		{"the first and the last have one token", 3, func(_ *Table, h []request) { h[2].grant.Token = h[0].grant.Token }, badHolder},
+		{"shared holders have different tokens", Unlimited, func(_ *Table, h []request) { h[2].grant.Token-- }, badHolder},
+		{"a holder has no token", 3, func(_ *Table, h []request) { h[0].grant.Token = 0 }, badHolder},
+		{"a permit is beyond the limit", 3, func(_ *Table, h []request) { h[2].grant.Permit = 3 }, badHolder},
+		{"an exclusive holder has permit 1", 1, func(_ *Table, h []request) { h[0].grant.Permit = 1 }, badHolder},
+		{"two holders have one permit", 3, func(_ *Table, h []request) { h[2].grant.Permit = 1 }, badHolder},
+		{"a lock has too many holders", 3, func(_ *Table, h []request) { h[0].limit = 2 }, badHolder},
+		{"the last number is no int64", 1, func(table *Table, _ []request) { table.last = 1 << 63 }, "inconsistent header"},
+		{"the tick is no int64", 1, func(table *Table, _ []request) { table.tick, table.sessions[0].renewed = 1<<63, 1<<63 }, "inconsistent header"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			table := NewTable()
+			session := do(t, table, 0, Open{4}).Session
+			for number := range uint64(3) {
+				do(t, table, 0, Acquire{Session: session, Request: number + 1, Name: "a", Limit: c.limit})
+			}
+			sound := written(t, table)
+			restored := NewTable()
+			require.NoError(t, restored.Restore(bytes.NewReader(sound)))
+
+			c.corrupt(table, table.locks["a"].holding)
+
+			require.ErrorContains(t, restored.Restore(bytes.NewReader(written(t, table))), c.want)
+			require.Equal(t, sound, written(t, restored), "a rejected snapshot changes nothing")
+		})
+	}
+}
+
 type broken struct{}
 
 func (broken) Read([]byte) (int, error) { return 0, io.ErrClosedPipe }
