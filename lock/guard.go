@@ -114,6 +114,12 @@ func (g *Guard) wait(ctx context.Context, token Token) error {
 		defer g.mu.Unlock()
 		g.changed.Broadcast()
 	})()
+	return g.awaitTurn(ctx, rt, token)
+}
+
+// awaitTurn is the loop of wait. It notices that ctx is done only when it is
+// woken.
+func (g *Guard) awaitTurn(ctx context.Context, rt *sched.Scheduler, token Token) error {
 	for token == g.highest && g.inside > 0 && g.current != token {
 		if ctx.Err() != nil {
 			return fmt.Errorf("wait for calls with an older token: %w", context.Cause(ctx))

@@ -11,7 +11,8 @@ const Tick = 500 * time.Millisecond
 func Ticks(ttl time.Duration) uint64 { return uint64((max(ttl, 0) + Tick - 1) / Tick) }
 
 // Lease tracks how long a client may rely on its session. Its methods take
-// readings of the client's monotonic clock. It is not safe for concurrent use.
+// readings of the client's monotonic clock, which must not be negative. It is
+// not safe for concurrent use.
 //
 // A session is renewed when the log applies a command, which happens after the
 // client sent that command. The session then lasts for its TTL in ticks, each
@@ -31,13 +32,14 @@ type Lease struct {
 
 // Span returns how long a client may rely on a session of ttl ticks. It assumes
 // that while one clock advances by d, every other clock advances by at least
-// d*(1-drift).
+// d*(1-drift). ttl is at most [MaxTTL], and drift is from 0 to 1.
 func Span(ttl uint64, drift float64) time.Duration {
 	return time.Duration(float64(time.Duration(ttl)*Tick) * (1 - drift))
 }
 
-// Renewed extends the lease. Call it with the send time of a command whose
-// outcome was not Gone.
+// Renewed extends the lease. Call it with the send time of the session's [Open],
+// or of a [Renew], [Acquire] or [Release] that was neither Gone nor Malformed. A
+// [RenewAll] is Done even if the session has ended, so it confirms nothing.
 func (l *Lease) Renewed(sent time.Duration) { l.Until = max(l.Until, sent+l.Span) }
 
 // See records the tick of a response received at time now.

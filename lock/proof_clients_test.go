@@ -27,13 +27,18 @@ func shortestTickOf(drift float64) time.Duration {
 	return shortest
 }
 
-// The verifier cannot execute Span, so this checks what leaseEndsFirst assumes of it.
+// checkSpan checks the bound on Span that proof_lease.go proves only by hand.
 func checkSpan(t *rapid.T) {
+	require.Less(t, MaxTTL*Tick, time.Duration(1<<52), "the proof of the bound needs this")
 	ttl := rapid.Uint64Range(0, MaxTTL).Draw(t, "ttl")
-	drift := rapid.Float64Range(0, 1).Draw(t, "drift")
-	span := Span(ttl, drift)
-	require.GreaterOrEqual(t, span, time.Duration(0))
-	require.LessOrEqual(t, span, time.Duration(ttl)*shortestTickOf(drift))
+	// The bound is tight where Tick*drift is a whole number of nanoseconds.
+	tight := float64(rapid.Int64Range(0, int64(Tick)).Draw(t, "nanoseconds")) / float64(Tick)
+	anywhere := rapid.Float64Range(0, 1).Draw(t, "drift")
+	for _, drift := range []float64{math.Nextafter(tight, 0), tight, math.Nextafter(tight, 1), anywhere} {
+		span := Span(ttl, drift)
+		require.GreaterOrEqual(t, span, time.Duration(0), "drift %v", drift)
+		require.LessOrEqual(t, span, time.Duration(ttl)*shortestTickOf(drift), "drift %v", drift)
+	}
 }
 
 // runLeases runs leaseEndsFirst on the events of a real table. The theorem must
@@ -150,6 +155,7 @@ func runGuard(t *testing.T, calls *prooftest.Calls) {
 				continue
 			}
 			token := state.highest - 1 + Token(random.IntN(3))
+			guardWaits(ctx, ctx.Err(), token, state, newest)
 			var isAdmitted bool
 			if state, isAdmitted = guardAdmits(ctx, token, state, newest); isAdmitted {
 				newest = token

@@ -11,7 +11,8 @@ package lock
 // that has it. So the other calls keep it while one call waits.
 //
 // The verifier cannot call the functions that package context returns. So it
-// executes neither wait, nor DoContext, which calls f between enter and leave.
+// executes only the loop of wait, and not DoContext, which calls f between enter and
+// leave.
 
 import (
 	"context"
@@ -32,6 +33,23 @@ type calls struct {
 	// has taken it.
 	isLocked bool
 	sections int
+	// hasNewContext says that the current call has made a context.
+	hasNewContext bool
+}
+
+// someContext stands for a context of any type, because the verifier can neither call
+// nor compare values of unknown types. The code of a Guard cannot name this one.
+type someContext struct {
+	context.Context
+	err error
+}
+
+func (c *someContext) Err() error { return c.err }
+
+func isSameContext(a, b context.Context) bool {
+	first, _ := a.(*someContext)
+	second, _ := b.(*someContext)
+	return first == second
 }
 
 // guardState has the fields of a Guard that decide.
@@ -75,18 +93,28 @@ func guardAdmits(ctx context.Context, token Token, before guardState, newest Tok
 	isCanceled := false
 	g := guardWith(before, func() { isCanceled = true })
 
-	_, err := g.enter(ctx, token)
+	lost, err := g.enter(ctx, token)
 
 	proof.Assert("the highest token is at least each that has arrived", g.highest >= max(before.highest, token))
 	proof.Assert("exactly a higher token cancels the running calls", isCanceled == (token > before.highest && before.inside > 0))
 	if err == nil {
 		proof.Assert("a guard admits no older token after a newer one", token != 0 && token >= c.newest && token == g.highest)
 		proof.Assert("calls with different tokens do not overlap", c.running == 0 || token == c.newest)
+		proof.Assert("a call gets the context that a higher token cancels", isSameContext(lost, g.lost))
 		c.newest = token
 		c.running++
 	}
 	proof.Assert("enter keeps the invariant, and releases the mutex", stateOf(g).fits(c) && !c.isLocked)
 	return stateOf(g), err == nil
+}
+
+// The context of earlier calls may have been canceled. This claim is not in guardAdmits,
+// because only the verifier sets hasNewContext.
+//
+//proof:around (*Guard).enter
+func renewsContext(g *Guard, ctx context.Context, token Token, c *calls) { //nolint:revive // the receiver comes first
+	_, err := g.enter(ctx, token)
+	proof.Assert("the first running call gets a new context", err != nil || c.running > 0 || c.hasNewContext)
 }
 
 //proof:theorem
@@ -115,15 +143,59 @@ func guardTellsHighest(s guardState) {
 	proof.Assert("Highest returns the highest token, and changes nothing", highest == s.highest && stateOf(g) == s && !c.isLocked)
 }
 
-//proof:trusted (*Guard).wait only other calls change the guard meanwhile, and it returns nil only when no call with another token runs, or a higher token has arrived
+// guardWaits shows that the loop of wait has the contract below. ctxErr is the error of
+// the context when the call begins.
+//
+//proof:theorem
+func guardWaits(ctx context.Context, ctxErr error, token Token, before guardState, newest Token) {
+	c := &calls{newest: newest, running: before.inside, isLocked: true}
+	if !before.fits(c) || c.running >= maxRunning {
+		return
+	}
+	g := guardWith(before, nil)
+	waiting := &someContext{Context: ctx, err: ctxErr}
+
+	err := g.awaitTurn(waiting, nil, token)
+
+	c.haveGoneOn(g, before.highest, newest)
+	hasWaited(g, token, err)
+}
+
+// haveGoneOn says what any number of other calls do to a guard, by the theorems above.
+func (c *calls) haveGoneOn(g *Guard, highest, newest Token) {
+	proof.Assert("other calls keep the invariant", stateOf(g).fits(c) && g.highest >= highest && c.newest >= newest && c.running < maxRunning)
+}
+
+func hasWaited(g *Guard, token Token, err error) {
+	proof.Assert("the wait is over", err != nil || token != g.highest || g.inside == 0 || g.current == token)
+}
+
+//proof:loop (*Guard).awaitTurn 1
+func keepsWaiting(g *Guard, before guardState, newest Token, c *calls) {
+	c.haveGoneOn(g, before.highest, newest)
+}
+
+// A call may be woken at any time, and its context may be done by then.
+//
+//proof:trusted (*sched.Cond).Wait only other calls change the guard meanwhile
+//nolint:unparam // it takes proof.Modifies for a panic
+func sleeps(changed *sched.Cond, rt *sched.Scheduler, g *Guard, waiting *someContext, c *calls) {
+	proof.Assert("a call waits with the mutex, and the invariant", c.isLocked && stateOf(g).fits(c))
+	highest, newest := g.highest, c.newest
+	proof.Modifies(&g.highest, &g.current, &g.inside, &g.lost, &g.lose, &c.newest, &c.running, &waiting.err)
+	changed.Wait(rt)
+	c.haveGoneOn(g, highest, newest)
+}
+
+//proof:trusted (*Guard).wait it has the effects and the result of its loop, `awaitTurn`, which is proved
 //nolint:unparam // it takes proof.Modifies for a panic
 func waitsForOlderCalls(g *Guard, ctx context.Context, token Token, c *calls) { //nolint:revive // the receiver comes first
 	proof.Assert("a call waits with the mutex, and the invariant", c.isLocked && stateOf(g).fits(c))
 	highest, newest := g.highest, c.newest
 	proof.Modifies(&g.highest, &g.current, &g.inside, &g.lost, &g.lose, &c.newest, &c.running)
 	err := g.wait(ctx, token)
-	proof.Assert("other calls keep the invariant", stateOf(g).fits(c) && g.highest >= highest && c.newest >= newest && c.running < maxRunning)
-	proof.Assert("the wait is over", err != nil || token != g.highest || g.inside == 0 || g.current == token)
+	c.haveGoneOn(g, highest, newest)
+	hasWaited(g, token, err)
 }
 
 //proof:trusted (*sync.Mutex).Lock it excludes the other calls of a `Guard`, which use its fields only while they have the mutex
@@ -151,6 +223,12 @@ func wakesCalls(changed *sched.Cond, c *calls) {
 func makesBackground() { context.Background() }
 
 //proof:trusted context.WithCancel it has no effects
-func makesCancelable(parent context.Context) (context.Context, context.CancelFunc) {
-	return context.WithCancel(parent)
+func makesCancelable(parent context.Context, c *calls) (context.Context, context.CancelFunc) {
+	proof.Assert("running calls keep the context that a higher token cancels", c.running == 0)
+	made, cancel := context.WithCancel(parent)
+	c.hasNewContext = true
+	return made, cancel
 }
+
+//proof:trusted context.Cause it has no effects
+func readsCause(ctx context.Context) error { return context.Cause(ctx) }

@@ -9,8 +9,8 @@ package lock
 // It sees the table as a view, which may change in each way that tableApplies
 // allows. Commands and responses may be lost, repeated or delayed for any time.
 //
-// It does not cover the floating-point arithmetic of Span, or how package client
-// calls a Lease. The nodes advance the tick too, and must wait as a Lease does.
+// The verifier does not cover the floating-point arithmetic of Span, or how package
+// client calls a Lease. The nodes advance the tick too, and must wait as a Lease does.
 
 import (
 	"slices"
@@ -48,7 +48,8 @@ func (v holderView) with(s *session) holderView {
 // change is what a command does to a view.
 type change struct {
 	seen uint64
-	// givesUp says that the command is the holder's Release, or closes its session.
+	// givesUp says that the command is the holder's Release, or closes its session. The
+	// table does not know who has sent it.
 	givesUp bool
 	after   holderView
 }
@@ -90,7 +91,8 @@ func (w *watcher) changesAsAllowed(t *Table, was holderView, c Command) {
 type terms struct {
 	ttl uint64
 	// shortestTick is the bound on drift: while any clock advances by a Tick, the
-	// holder's advances by at least this. It is Tick*(1-drift).
+	// holder's advances by at least this. It is Tick*(1-drift), rounded up, because
+	// clocks count whole nanoseconds.
 	shortestTick time.Duration
 	// shortest(n) is n*shortestTick. The solver is unreliable with products.
 	shortest proof.Map[uint64, time.Duration]
@@ -98,6 +100,14 @@ type terms struct {
 	span time.Duration
 }
 
+// areValid needs Span(ttl, drift) <= ttl*shortestTick, for a drift from 0 to 1. The
+// verifier has no floating-point numbers, so here is a proof by hand. Let B be that bound.
+//
+//  1. B <= ttl*Tick < 2^52, so ttl*Tick and B+1/2 are exact as a float64.
+//  2. Rounding raises 1-drift by a factor of at most 1+2^-53. So the exact product of
+//     ttl*Tick and the rounded value is at most B+B*2^-53, which is below B+1/2.
+//  3. Rounding is monotonic, so the rounded product is at most B+1/2.
+//  4. The conversion to a Duration drops the fraction, which leaves at most B.
 func (t terms) areValid() bool {
 	if t.ttl > MaxTTL || t.shortestTick < 0 || t.shortestTick > Tick {
 		return false
@@ -152,7 +162,8 @@ type timeline struct {
 	// seen is the highest Stamp.Seen of the commands that were sent.
 	seen uint64
 	// confirmed is the time of the latest command that left the session renewed in
-	// the current tick, as each does whose response is not Gone. At first it is never.
+	// the current tick. Its Open does that, and each Renew, Acquire or Release that is
+	// neither Gone nor Malformed. At first it is never.
 	confirmed time.Duration
 	// isLost says that the table has taken the lock from the holder, unasked.
 	isLost bool
@@ -160,11 +171,14 @@ type timeline struct {
 
 const never = -1
 
+// maxClients is the verifier's limit for the length of a slice.
+const maxClients = 1 << 48
+
 // leaseEndsFirst returns how many of the events are possible.
 //
 //proof:theorem
-func leaseEndsFirst(settings terms, count uint16, events []event) int {
-	if !settings.areValid() || count == 0 {
+func leaseEndsFirst(settings terms, count int, events []event) int {
+	if !settings.areValid() || count < 1 || count > maxClients {
 		return 0
 	}
 	line := &timeline{terms: settings, table: holderView{tick: 1}, confirmed: never}
