@@ -21,6 +21,7 @@ var firstModules = []string{
 	"lock/LockRules.tla",
 	"multipaxos/FixedRules.tla",
 	"paxos/Paxos.tla",
+	"raft/RaftRules.tla",
 	"twopc/TwoPhaseCommitRules.tla",
 }
 
