@@ -137,7 +137,6 @@ var Table = map[string][]Assumption{
 			Text:   "outside the proof: `(*Table).Restore`, which must yield the state that a table had at the `Snapshot`",
 			Checks: []Check{TrueRestore},
 		},
-		{Text: "a Reader keeps its error", Unchecked: "it is about package wire, and not about the host"},
 		{Text: "outside the proof: `(*Table).Snapshot`, which only reads the table", Unchecked: ownCode},
 		{Text: "the lock of any request has a queue, as it is proved for an arbitrary request", Unchecked: ownCode},
 		{Text: "by definition, the lock of an entry of `Handed` is the one for which `handOn` appends it", Unchecked: ownCode},
