@@ -108,7 +108,7 @@ Exit codes are TLC's, except those marked *:
    13  property violated                     255  any other error
    14  Assert failed                         *16  interrupted, or a limit was reached
    *2  usage or disk error, or no TLC        *17  the engines disagree`,
-		Example: `  tenet spec check spec/raft/Raft.tla
+		Example: `  tenet spec check spec/raft/RaftRules.tla
   tenet spec check spec/twopc/MCOneTransaction.cfg
   tenet spec check -workers auto -deadlock -config models/Small.cfg Lamp.tla
   tenet spec check --memory 8GiB --checkpoint 30m spec/twopc/MCTwoPhaseCommit.cfg
