@@ -26,7 +26,8 @@ import (
 // [history.Readings] settles. The same holds if the outcome rests on doubtful
 // initial values, or if a violation would disappear had the objects been in use.
 // Give the initial value in [model.Options], or set the reading "initial" to
-// "default" for new objects, or to "inferred" for used ones.
+// "default" for new objects, or to "inferred" for used ones. See also
+// [history.History.StartsEmpty].
 func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -46,7 +47,7 @@ func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*
 	}
 	ctx, stop := WithMemoryLimit(ctx, o.Memory)
 	defer stop()
-	v, err := checkReadings(ctx, m, h, o)
+	v, err := checkGuesses(ctx, m, h, o)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,42 @@ import (
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
+// checkGuesses returns a verdict that rests on no guess, or a question of which each
+// answer gives one.
+func checkGuesses(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
+	v, err := checkModels(ctx, m, h, o)
+	if err != nil || v.Outcome != engine.Undecided {
+		return v, err
+	}
+	v.Why = account.AskAtOnce(v.Why, h.Readings, func(readings history.Readings) string {
+		answered := *h
+		answered.Readings = readings
+		other, err := checkModels(ctx, m, &answered, o.quietly())
+		if err != nil || other.Outcome != engine.Undecided {
+			return ""
+		}
+		return other.Why
+	})
+	return v, nil
+}
+
+// checkModels withdraws a violation that one of Options.OtherModels does not have.
+func checkModels(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
+	v, err := checkReadings(ctx, m, h, o)
+	if err != nil || v.Outcome != engine.Invalid {
+		return v, err
+	}
+	for _, rival := range o.OtherModels {
+		other, err := checkReadings(ctx, rival, h, o.quietly())
+		if err != nil || other.Outcome == engine.Invalid { // after an error, the model does not fit
+			continue
+		}
+		v.doubt(account.DoubtModel(m.Name(), rival.Name(), other.Why))
+		break
+	}
+	return v, nil
+}
+
 // checkReadings checks the default reading of h, and withdraws a verdict that rests
 // on a guess. Package account has the rules.
 func checkReadings(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
@@ -28,7 +64,7 @@ func checkReadings(ctx context.Context, m model.Model, h *history.History, o Opt
 	if err != nil {
 		return nil, err
 	}
-	if h.Anonymous && !standsWithoutClients(ctx, v.Outcome, usual, a, c.quietly()) {
+	if h.Anonymous && !standsWithoutClients(ctx, v.Outcome, usual, a, c.options.quietly()) {
 		return nil, account.NoClients(h, "a "+o.Consistency.String()+" "+m.Name())
 	}
 	if v.Why == account.NothingSucceeded("operation") {
@@ -36,7 +72,9 @@ func checkReadings(ctx context.Context, m model.Model, h *history.History, o Opt
 	}
 	c.assume(v)
 	outcome := v.Outcome
-	v.doubt(c.compare(ctx, outcome))
+	v.doubt(a.Compare(outcome, func(answers account.Answers) (engine.Outcome, error) {
+		return c.outcomeOfOther(ctx, answers)
+	}))
 	// Another initial value helps neither a search that reached a limit, nor a
 	// history that the default explains.
 	if outcome == engine.Undecided || v.Vacuous() || v.Outcome == engine.Valid && usual.InitWhy == "" {
@@ -57,8 +95,7 @@ type readings struct {
 }
 
 // quietly returns the options for a check of which only the outcome matters.
-func (c *readings) quietly() Options {
-	o := c.options
+func (o Options) quietly() Options {
 	o.NoExplanation, o.All, o.Progress = true, false, nil
 	return o
 }
@@ -76,60 +113,26 @@ func (c *readings) checkDefault(ctx context.Context) (account.Reading, *Verdict,
 		return usual, v, err
 	}
 	adopted := a.Adopt(func(answers account.Answers) (engine.Outcome, error) {
-		return outcomeOf(checkReading(ctx, a.Read(c.prepared, answers), c.quietly()))
+		return outcomeOf(checkReading(ctx, a.Read(c.prepared, answers), c.options.quietly()))
 	})
 	switch {
 	case adopted:
 		usual = a.Read(c.prepared, a.Default())
-		v, err = checkReading(ctx, usual, c.quietly())
+		v, err = checkReading(ctx, usual, c.options.quietly())
 	case a.WasInUse():
-		v, err = checkInUse(ctx, v, usual, c.options)
+		v, err = checkInUse(ctx, v, usual, c.account, c.options)
 	}
 	return usual, v, err
 }
 
-// compare returns the question that another reading raises about the outcome of the
-// default one, or "".
-func (c *readings) compare(ctx context.Context, usual engine.Outcome) string {
-	a := c.account
-	var refuted *account.Answers
-	why := a.Compare(usual, func(answers account.Answers) (engine.Outcome, error) {
-		other, err := c.outcomeOfOther(ctx, answers, usual)
-		if err == nil && usual == engine.Valid && other == engine.Invalid {
-			refuted = &answers
-		}
-		return other, err
-	})
-	if refuted == nil || !a.MayBeInUse() || !a.AllowsUse(*refuted) {
-		return why
-	}
-	// If a used store explains that reading, its flag alone leads to a second question.
-	r := a.Read(c.prepared, *refuted)
-	other, err := checkReading(ctx, r, c.quietly())
-	if err == nil {
-		other, err = checkInUse(ctx, other, r, c.quietly())
-	}
-	if err != nil || other.Outcome != engine.Valid {
-		return why
-	}
-	return a.DoubtOther(*refuted, other.InitWhy)
-}
-
-// outcomeOfOther decides another reading than the default one, whose outcome is usual.
-func (c *readings) outcomeOfOther(ctx context.Context, answers account.Answers, usual engine.Outcome) (engine.Outcome, error) {
+// outcomeOfOther decides another reading than the default one.
+func (c *readings) outcomeOfOther(ctx context.Context, answers account.Answers) (engine.Outcome, error) {
 	r := c.account.Read(c.prepared, answers)
-	v, err := checkReading(ctx, r, c.quietly())
+	v, err := checkReading(ctx, r, c.options.quietly())
 	if err == nil && c.account.WasInUse() && c.account.AllowsUse(answers) {
-		v, err = checkInUse(ctx, v, r, c.quietly())
+		v, err = checkInUse(ctx, v, r, c.account, c.options.quietly())
 	}
-	if err != nil || usual != engine.Invalid || v.Outcome != engine.Valid || r.InitWhy == "" {
-		return outcomeOf(v, err)
-	}
-	// The answers alone would lead to a second question. confirm asks both at once.
-	if start := c.account.Start(r, c.options.Consistency == Sequential); start != nil && start.Doubt() != "" {
-		return engine.Invalid, nil
-	}
-	return engine.Valid, nil
+	return outcomeOf(v, err)
 }
 
 // checkValues accepts a history without a question if it shows its initial values, or
@@ -146,7 +149,7 @@ func (c *readings) checkValues(ctx context.Context, v *Verdict, usual account.Re
 		return v, nil
 	}
 	for _, r := range start.Defaults() {
-		other, err := checkReadings(ctx, start.Given(r), c.given, c.quietly())
+		other, err := checkReadings(ctx, start.Given(r), c.given, c.options.quietly())
 		if err != nil {
 			return nil, err
 		}
@@ -172,30 +175,37 @@ func (c *readings) confirm(ctx context.Context, v *Verdict, usual account.Readin
 	if !c.account.MayBeInUse() {
 		return v, nil
 	}
-	used, err := checkInUse(ctx, v, usual, c.options)
+	used, err := checkInUse(ctx, v, usual, c.account, c.options)
 	if err != nil {
 		return nil, err
 	}
-	why := c.account.DoubtViolation(func(answers account.Answers) (engine.Outcome, string) {
+	why := c.account.DoubtViolation(func(answers account.Answers) account.Used {
 		if answers == usual.Answers {
-			return used.Outcome, used.InitWhy
+			return used.asUsed()
 		}
 		r := c.account.Read(c.prepared, answers)
-		other, err := checkReading(ctx, r, c.quietly())
+		other, err := checkReading(ctx, r, c.options.quietly())
 		if err == nil {
-			other, err = checkInUse(ctx, other, r, c.quietly())
+			other, err = checkInUse(ctx, other, r, c.account, c.options.quietly())
 		}
 		if err != nil { // the model rejects the reading
-			return engine.Invalid, ""
+			return account.Used{Outcome: engine.Invalid}
 		}
-		return other.Outcome, other.InitWhy
+		return other.asUsed()
 	})
 	if why != "" {
 		v.doubt(why)
 		return v, nil
 	}
+	if used.Outcome != engine.Invalid { // the account has ruled out that state
+		used = v
+	}
 	c.assume(used)
 	return used, nil
+}
+
+func (v *Verdict) asUsed() account.Used {
+	return account.Used{Outcome: v.Outcome, State: v.InitWhy, Repeats: v.repeats}
 }
 
 func outcomeOf(v *Verdict, err error) (engine.Outcome, error) {
@@ -229,7 +239,7 @@ func standsWithoutClients(ctx context.Context, outcome engine.Outcome, r account
 	o.Consistency, o.Engines = Linearizable, nil
 	other, err := checkReading(ctx, r, o)
 	if err == nil && (a.WasInUse() || a.MayBeInUse() && outcome == engine.Invalid) {
-		other, err = checkInUse(ctx, other, r, o)
+		other, err = checkInUse(ctx, other, r, a, o)
 	}
 	return err == nil && other.Outcome == outcome && !r.History.Untimed
 }

@@ -16,12 +16,13 @@ import (
 
 // checkInUse takes the verdict v on a reading, and returns the verdict if its objects
 // were in use. That is v itself unless another initial state explains more.
-func checkInUse(ctx context.Context, v *Verdict, r account.Reading, o Options) (*Verdict, error) {
+func checkInUse(ctx context.Context, v *Verdict, r account.Reading, a *account.Account, o Options) (*Verdict, error) {
 	if v.Outcome != engine.Invalid {
 		return v, nil
 	}
 	o.Progress = nil // the first check has reported all operations
 	s := &starts{reading: r, options: o, unknown: map[history.Value]bool{}}
+	s.rules = prologue.Rules{AnyOrder: o.Consistency == Sequential, Distinct: a.IsDistinct()}
 	objects := byKey(r.History)
 	if o.Consistency == Sequential {
 		s.chooseWithoutRealTime(objects)
@@ -47,6 +48,7 @@ func checkInUse(ctx context.Context, v *Verdict, r account.Reading, o Options) (
 type starts struct {
 	reading   account.Reading
 	options   Options
+	rules     prologue.Rules
 	prologues []prologue.Prologue
 	// unknown has the keys whose initial value the search itself must find, which is slower.
 	unknown map[history.Value]bool
@@ -65,7 +67,7 @@ func (s *starts) object(ops []int32) account.Reading {
 func (s *starts) chooseWithoutRealTime(objects [][]int32) {
 	for _, ops := range objects {
 		r := s.object(ops)
-		candidates, _ := prologue.Of(r.Model, r.History.Operations, true)
+		candidates, _ := prologue.Of(r.Model, r.History.Operations, s.rules)
 		switch {
 		case len(candidates) == 0:
 		case account.CanLoosen(r.Model):
@@ -80,7 +82,7 @@ func (s *starts) chooseWithoutRealTime(objects [][]int32) {
 // that the model has, or nil if it has not been checked.
 func (s *starts) choose(ctx context.Context, ops []int32, v *Verdict) error {
 	r := s.object(ops)
-	candidates, isComplete := prologue.Of(r.Model, r.History.Operations, false)
+	candidates, isComplete := prologue.Of(r.Model, r.History.Operations, s.rules)
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -189,6 +191,7 @@ func (s *starts) check(ctx context.Context, v *Verdict) (*Verdict, error) {
 		return v, nil
 	}
 	other.Operations, other.Known = v.Operations, v.Known
+	other.repeats = slices.ContainsFunc(s.prologues, func(p prologue.Prologue) bool { return p.Repeats })
 	other.dropPrologues(s.reading.History)
 	return other, nil
 }

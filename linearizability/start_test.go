@@ -259,6 +259,9 @@ func (s *hiddenStore) fitsSome() bool {
 	starts := s.blanks()
 	for n := range 80 { // covers all values and sums of drawStore
 		starts = append(starts, s.value(n))
+		if s.model == "counter" {
+			starts = append(starts, s.value(-n))
+		}
 	}
 	for _, c := range s.calls {
 		text, _ := c.result.Text()

@@ -65,18 +65,20 @@ func TestHealthyUsedObjects(t *testing.T) {
 // drawUsedHistory runs calls on one or two objects, and omits the first ones.
 func drawUsedHistory(t *rapid.T, m model.Model) *history.History {
 	states := []model.State{m.Init(), m.Init()}
+	// With a short period, the old elements of a container equal new ones.
+	period := rapid.SampledFrom([]int64{2, 3, 5, 100}).Draw(t, "period")
 	switch m.Name() {
 	case "multi-register":
 		states = states[:1]
-	case "counter": // a negative start that no result shows counts as a lost addition
-		states[0], _ = m.Init().Step(model.Action{Op: model.Other, Known: true, A: history.Int(40)})
+	case "counter":
+		states[0], _ = m.Init().Step(model.Action{Op: model.Other, Known: true, A: history.Int(-3)})
 		states[1], _ = m.Init().Step(model.Action{Op: model.Other, Known: true, A: history.Int(1000)})
 	}
 	h := &history.History{}
 	omitted := rapid.IntRange(1, 8).Draw(t, "omitted")
 	for i := range omitted + rapid.IntRange(4, 14).Draw(t, "recorded") {
 		key := rapid.IntRange(0, len(states)-1).Draw(t, "key")
-		op, next, possible := drawCall(t, m, states[key], int64(i+1))
+		op, next, possible := drawCall(t, m, states[key], int64(i+1), period)
 		if !possible {
 			continue
 		}
@@ -100,14 +102,14 @@ func drawUsedHistory(t *rapid.T, m model.Model) *history.History {
 }
 
 // drawCall returns the nth call, with a result that the state allows.
-func drawCall(t *rapid.T, m model.Model, s model.State, n int64) (op history.Operation, next model.State, possible bool) {
+func drawCall(t *rapid.T, m model.Model, s model.State, n, period int64) (op history.Operation, next model.State, possible bool) {
 	op = history.Operation{Process: n % 4, F: rapid.SampledFrom(usedModels[m.Name()]).Draw(t, "f"), Status: history.OK}
 	small := rapid.Map(rapid.Int64Range(1, 4), history.Int)
 	switch {
 	case op.F == "cas":
 		op.Input = history.List(small.Draw(t, "old"), small.Draw(t, "new"))
 	case slices.Contains([]string{"enqueue", "push", "insert"}, op.F):
-		op.Input = history.Int(100 + n*37%23*100 + n) // unique, and in no order
+		op.Input = history.Int(100 + n%period*37%23*100 + n%period) // in no order
 	case slices.Contains([]string{"add", "dec", "remove", "contains", "append", "write"}, op.F):
 		op.Input = small.Draw(t, "value")
 	}
@@ -174,7 +176,7 @@ func inSequence(t *testing.T, calls ...string) *history.History {
 // results show a used object, and the last one is the violation.
 func TestViolationsOfUsedObjects(t *testing.T) {
 	for name, calls := range map[string][]string{
-		"queue":          {"enqueue 1 nil", "enqueue 2 nil", "dequeue nil 90", "dequeue nil 2"},
+		"queue":          {"enqueue 1 nil", "enqueue 2 nil", "dequeue nil 90", "dequeue nil 1", "dequeue nil nil"},
 		"stack":          {"pop nil 90", "push 1 nil", "pop nil 91"},
 		"priority-queue": {"delete-min nil 90", "insert 1 nil", "delete-min nil 91"},
 		"set":            {"read nil #{90}", "add 1 nil", "read nil #{90}"},
@@ -221,9 +223,11 @@ func TestQuestionsAboutUsedObjects(t *testing.T) {
 	}{
 		"a rerun left values that recur": {"queue", linearizability.Linearizable,
 			[]string{"enqueue 1 nil", "dequeue nil 2", "enqueue 2 nil", "enqueue 3 nil", "dequeue nil 3", "dequeue nil 1"}},
-		"a sequential counter": {"counter", linearizability.Sequential, []string{"add 1 nil", "read nil 1001"}},
-		"a sequential queue":   {"queue", linearizability.Sequential, []string{"enqueue 1 nil", "dequeue nil 90", "dequeue nil 1"}},
-		"a key that existed":   {"kv", linearizability.Linearizable, []string{"delete-existing nil true"}},
+		"an old copy hides the new one": {"queue", linearizability.Linearizable, []string{"enqueue 1 nil", "enqueue 2 nil", "dequeue nil 2"}},
+		"a counter below 0":             {"counter", linearizability.Linearizable, []string{"add 5 nil", "read nil 2"}},
+		"a sequential counter":          {"counter", linearizability.Sequential, []string{"add 1 nil", "read nil 1001"}},
+		"a sequential queue":            {"queue", linearizability.Sequential, []string{"enqueue 1 nil", "dequeue nil 90", "dequeue nil 1"}},
+		"a key that existed":            {"kv", linearizability.Linearizable, []string{"delete-existing nil true"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m, err := model.New(c.model, model.Options{})
@@ -250,4 +254,146 @@ func TestAnEarlyReadKeepsTheFastEngine(t *testing.T) {
 	v, err := linearizability.Check(t.Context(), m, h, linearizability.Options{Engines: []string{"transactions"}})
 	require.NoError(t, err)
 	require.Equal(t, engine.Invalid, v.Outcome, v.Why)
+}
+
+func checkCalls(t *testing.T, name string, h *history.History, o linearizability.Options) *linearizability.Verdict {
+	m, err := model.New(name, model.Options{})
+	require.NoError(t, err)
+	v, err := linearizability.Check(t.Context(), m, h, o)
+	require.NoError(t, err)
+	return v
+}
+
+func TestAnswersAboutTheStart(t *testing.T) {
+	overtaken := []string{"enqueue 1 nil", "enqueue 2 nil", "dequeue nil 90", "dequeue nil 2"}
+	twice := []string{"push 1 nil", "pop nil 1", "pop nil 1"}
+	for _, c := range []struct {
+		model    string
+		calls    []string
+		readings history.Readings
+		want     engine.Outcome
+	}{
+		{"queue", overtaken, "", engine.Undecided},
+		{"queue", overtaken, "initial=inferred", engine.Valid},
+		{"queue", overtaken, "initial=distinct", engine.Invalid},
+		{"queue", overtaken[:3], "initial=distinct", engine.Valid},
+		{"queue", overtaken[:3], "initial=empty", engine.Invalid},
+		{"stack", twice, "", engine.Undecided},
+		{"stack", twice, "initial=distinct", engine.Invalid},
+		{"register", []string{"read nil 0", "write 1 nil"}, "initial=empty", engine.Valid},
+		{"register", []string{"read nil 0", "write 1 nil"}, "initial=default", engine.Invalid},
+		{"register", []string{"read nil 7", "write 1 nil"}, "initial=empty", engine.Invalid},
+		{"kv", []string{`put "a" nil`, "delete nil nil", `get nil ""`}, "initial=empty", engine.Valid},
+	} {
+		t.Run(fmt.Sprint(c.calls, c.readings), func(t *testing.T) {
+			h := inSequence(t, c.calls...)
+			h.Readings = c.readings
+			v := checkCalls(t, c.model, h, linearizability.Options{})
+			require.Equal(t, c.want, v.Outcome, v.Why)
+			if c.want == engine.Undecided {
+				require.Contains(t, v.Why, "--reading initial=distinct")
+			}
+		})
+	}
+}
+
+// The first removal overlaps the insertion, but has taken an old copy.
+func TestAnOldCopyBesideItsInsertion(t *testing.T) {
+	for _, name := range []string{"queue", "unordered-queue", "stack", "priority-queue"} {
+		h := inSequence(t, "pop nil 1", "push 1 nil", "pop nil nil", "pop nil 1", "pop nil nil")
+		h.Operations[0].Return = h.Operations[1].Call
+		h.Operations[1].Return = h.Operations[2].Return
+		h.Operations[1].Process = 1
+		h.Readings = "initial=inferred"
+		require.Equal(t, engine.Valid, checkCalls(t, name, h, linearizability.Options{}).Outcome, name)
+	}
+}
+
+func TestAFormatStatesTheStart(t *testing.T) {
+	h := inSequence(t, "push 1 nil", "pop nil 1", "pop nil 1")
+	h.StartsEmpty = true
+	v := checkCalls(t, "stack", h, linearizability.Options{})
+	require.Equal(t, engine.Invalid, v.Outcome, v.Why)
+	require.True(t, v.Certified)
+	require.Contains(t, fmt.Sprint(v.Assumptions), "--reading initial=inferred")
+
+	h.Readings = "initial=inferred"
+	require.Equal(t, engine.Valid, checkCalls(t, "stack", h, linearizability.Options{}).Outcome)
+}
+
+func TestAViolationFromAnyStartAssumesNone(t *testing.T) {
+	v := checkCalls(t, "counter", inSequence(t, "incr nil 1001", "incr nil 1002", "incr nil 1002"), linearizability.Options{})
+	require.Equal(t, engine.Invalid, v.Outcome, v.Why)
+	require.NotContains(t, fmt.Sprint(v.Assumptions), "initial=default")
+}
+
+func TestOtherModels(t *testing.T) {
+	queue, err := model.New("queue", model.Options{})
+	require.NoError(t, err)
+	o := linearizability.Options{OtherModels: []model.Model{queue}}
+
+	v := checkCalls(t, "stack", inSequence(t, "push 1 nil", "push 2 nil", "pop nil 1"), o)
+	require.Equal(t, engine.Undecided, v.Outcome)
+	require.Contains(t, v.Why, "not with --model queue;")
+
+	v = checkCalls(t, "stack", inSequence(t, "push 1 nil", "pop nil 90"), o)
+	require.Contains(t, v.Why, "--model queue --reading initial=inferred")
+
+	v = checkCalls(t, "stack", inSequence(t, "push 1 nil", "pop nil nil"), o)
+	require.Equal(t, engine.Invalid, v.Outcome, v.Why)
+}
+
+// The engine for unique values must decide a rerun, since a search would be exponential.
+func TestARerunKeepsTheFastEngine(t *testing.T) {
+	for _, name := range []string{"queue", "stack"} {
+		h := inSequence(t, "push 1 nil", "pop nil 1", "pop nil 2", "push 2 nil", "pop nil 2", "pop nil 1", "pop nil nil")
+		if name == "queue" {
+			h = inSequence(t, "push 1 nil", "pop nil 1", "pop nil 2", "push 2 nil", "pop nil 1", "pop nil 2", "pop nil nil")
+		}
+		h.Readings = "initial=inferred"
+		v := checkCalls(t, name, h, linearizability.Options{Engines: []string{name}})
+		require.Equal(t, engine.Valid, v.Outcome, v.Why)
+
+		// Either of two concurrent removals may have taken the old copy.
+		h.Operations[1].Process = 1
+		h.Operations[1].Return = h.Operations[5].Return + 1
+		v = checkCalls(t, name, h, linearizability.Options{Engines: []string{name}})
+		require.Equal(t, engine.Valid, v.Outcome, v.Why)
+	}
+}
+
+var offeredAnswer = regexp.MustCompile(`--reading ([a-z=,-]*[a-z])( --init nil| --init 0)?|--init (nil|0)`)
+
+// TestOneAnswerSettles draws any results, so that several questions arise together.
+func TestOneAnswerSettles(t *testing.T) {
+	for name, calls := range map[string][]string{
+		"mutex":   {"lock nil 0", "lock nil 1", "unlock nil 0", "unlock nil 1"},
+		"kv":      {"delete nil 0", "delete nil 1", "put 5 nil", "get nil 5", "get nil 6", "get nil nil"},
+		"set":     {"add 5 0", "add 5 1", "remove 5 0", "remove 5 1", "contains 5 true"},
+		"counter": {"incr nil 1", "incr nil 2", "incr nil 7", "read nil 2", "read nil 7"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m, err := model.New(name, model.Options{})
+			require.NoError(t, err)
+			questions := 0
+			rapid.Check(t, func(r *rapid.T) {
+				h := inSequence(t, rapid.SliceOfN(rapid.SampledFrom(calls), 1, 5).Draw(r, "calls")...)
+				why := checkCalls(t, name, h, linearizability.Options{Memory: -1}).Why
+				// A stream ends at a violation, before later results can raise a question.
+				if followed := followHistory(r, m, h); followed.Outcome != engine.Invalid {
+					require.Equal(r, offeredAnswer.FindAllString(why, -1), offeredAnswer.FindAllString(followed.Why, -1), "with --follow")
+				}
+				for _, answer := range offeredAnswer.FindAllStringSubmatch(why, -1) {
+					questions++
+					h.Readings = history.Readings(answer[1])
+					if strings.Contains(answer[0], "--init") {
+						h.Readings += ",initial=default"
+					}
+					v := checkCalls(t, name, h, linearizability.Options{Memory: -1})
+					require.NotEqual(r, engine.Undecided, v.Outcome, "%s\nwith %s: %s", why, answer[0], v.Why)
+				}
+			})
+			require.Positive(t, questions)
+		})
+	}
 }

@@ -49,6 +49,8 @@ type Verdict struct {
 	Why string
 	// Elapsed is the time that checking took.
 	Elapsed time.Duration
+
+	repeats bool // see account.Used
 }
 
 // Vacuous reports whether the outcome is Undecided because no operation has a

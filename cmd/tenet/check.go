@@ -188,7 +188,6 @@ func (f *checkFlags) check(ctx context.Context, command *cobra.Command, r *repor
 // decide checks a history for one consistency. On a violation it tries other
 // readings of the history.
 func (f *checkFlags) decide(ctx context.Context, command *cobra.Command, r *report, info format.Info) (printed, error) {
-	given := r.history // a check replaces it with the history as it was read
 	var t *transactionReport
 	var err error
 	switch f.kind(r.Model) {
@@ -206,8 +205,6 @@ func (f *checkFlags) decide(ctx context.Context, command *cobra.Command, r *repo
 		return nil, err
 	case t != nil:
 		return t, nil
-	case r.Verdict == "invalid":
-		f.doubtModel(ctx, command, r, given, info)
 	}
 	if r.Verdict == "invalid" && !f.isAlternative {
 		r.Note = strings.Trim(r.Note+"; "+f.hint(ctx, command, r, info), "; ")
@@ -299,6 +296,11 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 			runtime.GC() // frees the memory of the first check
 		}
 	}
+	for _, name := range r.rivals {
+		if m, err := model.New(name, model.Options{}); err == nil { // containers have no options
+			o.OtherModels = append(o.OtherModels, m)
+		}
+	}
 	o.NoExplanation = f.isAlternative
 	bar := newBar(command, "checking", int64(len(h.Operations)))
 	o.Progress = func(done, _ int) { bar.at(int64(done)) }
@@ -350,7 +352,7 @@ func (f *checkFlags) newModel(r *report) (model.Model, error) {
 
 func wasInUse(h *history.History) bool {
 	answer, _ := h.Readings.Answer("initial")
-	return answer == "inferred"
+	return answer == "inferred" || answer == "distinct"
 }
 
 // findsNil reports whether a call of model kv found nil in a key. In a store that

@@ -149,7 +149,9 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	if err != nil {
 		return nil, err
 	}
-	checker, err := follow.New(m, follow.Options{Name: r.File, Window: f.window, Presumed: presumed, Readings: c.model.chosenReadings()})
+	checker, err := follow.New(m, follow.Options{
+		Name: r.File, Window: f.window, Presumed: presumed, StartsEmpty: info.Format.StartsEmpty(), Readings: c.model.chosenReadings(),
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -204,7 +206,10 @@ func (r *report) fillStatus(s follow.Status, given model.Model, readings history
 		}
 	case len(s.Doubts) > 0:
 		r.violation(s.Doubts[0])
-		if s.Doubts[0].Complete && restsOnNoGuess(given, *s.Doubts[0].Recent, readings) {
+		recent := *s.Doubts[0].Recent
+		recent.Readings = readings
+		recent.StartsEmpty = format.Format(r.Format).StartsEmpty()
+		if s.Doubts[0].Complete && restsOnNoGuess(given, &recent) {
 			r.certifyRecent(s.Model)
 		}
 	}
@@ -212,9 +217,8 @@ func (r *report) fillStatus(s follow.Status, given model.Model, readings history
 
 // restsOnNoGuess reports whether h is a violation under what the user has stated.
 // certifyRecent cannot tell, because it takes the initial state of the model as given.
-func restsOnNoGuess(given model.Model, h history.History, readings history.Readings) bool {
-	h.Readings = readings
-	v, err := linearizability.Check(context.Background(), given, &h, linearizability.Options{Timeout: recentTime, Memory: -1, NoExplanation: true})
+func restsOnNoGuess(given model.Model, h *history.History) bool {
+	v, err := linearizability.Check(context.Background(), given, h, linearizability.Options{Timeout: recentTime, Memory: -1, NoExplanation: true})
 	return err == nil && v.Outcome == engine.Invalid
 }
 

@@ -52,7 +52,7 @@ func runHistoryCases(t *testing.T, name string) int {
 			assert.NotContains(t, output, rest, command)
 		case "?":
 			draft = fillIn(t, draft, rest)
-			require.NoError(t, os.WriteFile("draft.map", []byte(draft), 0o600))
+			require.NoError(t, os.WriteFile("draft.map", []byte(fromEmpty(draft)), 0o600))
 		default:
 			args, input, _ := strings.Cut(rest, " < ")
 			stdin, _ := os.ReadFile(input)
@@ -62,7 +62,7 @@ func runHistoryCases(t *testing.T, name string) int {
 			assert.Equal(t, marker, strconv.Itoa(code), "%s\n%s", command, output)
 			require.False(t, strings.ContainsAny(output, "\x1b\u009b\u202e"), "%s\n%q", command, output)
 			if draft = draftIn(errs); draft != "" {
-				require.NoError(t, os.WriteFile("draft.map", []byte(draft), 0o600))
+				require.NoError(t, os.WriteFile("draft.map", []byte(fromEmpty(draft)), 0o600))
 			}
 			if strings.HasPrefix(args, "check") && input == "" && code >= exitUsage {
 				followRemedies(t, args, output)
@@ -80,6 +80,11 @@ func draftIn(output string) string {
 		return draftHeading + draft
 	}
 	return ""
+}
+
+// fromEmpty gives the usual answer to a draft's question about the initial state.
+func fromEmpty(draft string) string {
+	return strings.Replace(draft, "\ninitial = ?", "\ninitial = empty", 1)
 }
 
 // fillIn answers the first open line of a draft that has the left side of an entry.
@@ -102,7 +107,7 @@ func followRemedies(t *testing.T, args, output string) {
 			remedies = append(remedies, proposedFlag.FindAllString(line, -1)...)
 		}
 	}
-	draft := draftIn(output)
+	draft := fromEmpty(draftIn(output))
 	if draft != "" && !strings.Contains(draft, " = ?") {
 		remedies = append(remedies, "--mapping draft.map")
 	}

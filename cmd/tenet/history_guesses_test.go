@@ -22,6 +22,12 @@ func inTurn(calls ...string) string {
 	return file
 }
 
+// inJSON returns the events of a call, in a format that does not imply a new store.
+func inJSON(f, argument, result string) string {
+	const event = `{"process":0,"type":%q,"f":%q,"value":%s}` + "\n"
+	return fmt.Sprintf(event, "invoke", f, argument) + fmt.Sprintf(event, "ok", f, result)
+}
+
 func TestInitialValueRule(t *testing.T) {
 	future := inTurn("get cart order-71", "put cart order-71", "get cart order-71")
 	garbage := inTurn("get k1 nil", "get k2 nil", "put k1 alpha", "get k3 lpha", "get k1 alpha")
@@ -68,7 +74,7 @@ func TestInitialValueRule(t *testing.T) {
 		{"also without questions", failedZero, "--reading defaults", exitViolated, nil},
 		{"and a later read is stale", failedZero + stale, "", exitViolated, []string{"read -> 1", "starts as 0"}},
 		{"a write of another value has failed", recorded("0 invoke write 3", "0 fail write 3", "1 invoke read nil", "1 ok read 3"),
-			"", exitUndecided, append(asks, "starts as 3")},
+			"", exitViolated, []string{"the convention of this format"}},
 
 		{"preloaded keys", inTurn("get k1 seed-1", "get k2 seed-2", "put k1 alpha", "get k1 alpha"), "", exitHolds, nil},
 		{"registers that differ", inTurn("read x 5", "read y 9"), "", exitUndecided, asks},
@@ -95,6 +101,7 @@ func TestInitialValueRuleOfLongStreams(t *testing.T) {
 	get := func(key, result string) string { return call("get", key, "nil", result) }
 	put := func(key, value string) string { return call("put", key, value, value) }
 	busy := strings.Repeat(put("busy", `"b"`), 5100)
+	adds := strings.Repeat(inJSON("add", "1", "1"), 5100)
 	const follow = "-m kv --follow"
 	runVerdicts(t, []verdictCase{
 		{"preloaded", get("x", `"a"`) + busy + get("x", `"a"`), follow + " --format jepsen-edn", exitHolds, nil},
@@ -105,8 +112,8 @@ func TestInitialValueRuleOfLongStreams(t *testing.T) {
 		{"a late zero", get("x", "0") + busy + get("y", "0"), follow, exitUndecided, []string{"too late"}},
 		{"a late empty text, in Porcupine's format", busy + get("y", `""`), follow, exitHolds, []string{`keys start as ""`}},
 		{"nil, in Porcupine's format", get("x", "nil") + busy + get("y", "nil"), follow, exitHolds, nil},
-		{"a late counter", strings.Repeat(call("add", "n", "1", "1"), 5100) + call("read", "n", "nil", "6100"), "-m counter --follow", exitUndecided, []string{"too late"}},
-		{"a late old element", strings.Repeat(call("add", "s", "1", "1"), 5100) + call("contains", "s", "2", "true"), "-m set --follow", exitUndecided, []string{"too late"}},
+		{"a late counter", adds + inJSON("read", "null", "6100"), "-m counter --follow", exitUndecided, []string{"too late"}},
+		{"a late old element", adds + inJSON("contains", "2", "true"), "-m set --follow", exitUndecided, []string{"too late"}},
 		{"a late lost element", call("add", "s", "2", "2") + strings.Repeat(call("add", "s", "1", "1"), 5100) + call("contains", "s", "2", "false"),
 			"-m set --follow", exitViolated, nil},
 		{"a late stale read", get("x", `"a"`) + busy + put("x", `"c"`) + get("x", `"a"`), follow, exitViolated, nil},
@@ -116,16 +123,12 @@ func TestInitialValueRuleOfLongStreams(t *testing.T) {
 // The command has all operations of a short stream, and checks them again to explain
 // a doubt. That check must not assume a new store.
 func TestShortStreamsOfUsedStores(t *testing.T) {
-	call := func(f, argument, result string) string {
-		const event = "{:process 0, :type :%s, :f :%s, :value %s}\n"
-		return fmt.Sprintf(event, "invoke", f, argument) + fmt.Sprintf(event, "ok", f, result)
-	}
 	var cases []verdictCase
 	for name, events := range map[string]string{
-		"queue":   call("enqueue", "1", "1") + call("dequeue", "nil", "90"),
-		"set":     call("add", "1", "1") + call("contains", "2", "true"),
-		"mutex":   call("release", "nil", "nil"),
-		"counter": call("add", "1", "1") + call("read", "nil", "1001"),
+		"queue":   inJSON("enqueue", "1", "1") + inJSON("dequeue", "null", "90"),
+		"set":     inJSON("add", "1", "1") + inJSON("contains", "2", "true"),
+		"mutex":   inJSON("release", "null", "null"),
+		"counter": inJSON("add", "1", "1") + inJSON("read", "null", "1001"),
 	} {
 		flags := "--follow -m " + name
 		cases = append(cases,

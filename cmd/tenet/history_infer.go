@@ -22,6 +22,10 @@ import (
 // maelstromModels maps Maelstrom's workloads to models of another name.
 var maelstromModels = map[string]string{"lin-kv": "cas-register", "txn-list-append": "list-append", "txn-rw-register": "rw-register"}
 
+// rivalModels has the models whose operations may have the same names as those of an
+// inferred one. Queues are often logged with push and pop.
+var rivalModels = map[string][]string{"stack": {"queue", "priority-queue"}}
+
 // chooseModel sets the model of a report: from --model, from the log of a
 // Maelstrom run, from the format, or from the operations.
 func (f *checkFlags) chooseModel(command *cobra.Command, r *report, info format.Info, paths []string) error {

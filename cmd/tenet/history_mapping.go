@@ -76,8 +76,10 @@ func (f *checkFlags) review(ctx context.Context, command *cobra.Command, paths [
 		loaded.Model = widerModel(r.Model, loaded.history, info)
 		return loaded.history, nil
 	}
-	// Results in another encoding look like those of a used store. That is then the better question.
-	isWithdrawn := inUseFlag.MatchString(openQuestion(v))
+	// A misread result, such as a word for "not found", looks like one of a used store.
+	// A draft then asks about both.
+	firstQuestion, _, _ := strings.Cut(openQuestion(v), ". With ")
+	isWithdrawn := inUseFlag.MatchString(firstQuestion)
 	verdict := outcomeNamed(v.outcome())
 	if isWithdrawn {
 		verdict = engine.Invalid
@@ -94,9 +96,6 @@ func (f *checkFlags) review(ctx context.Context, command *cobra.Command, paths [
 	})
 	if cause := context.Cause(ctx); cause != nil && reads > 1 {
 		return limitError{cause}
-	}
-	if isWithdrawn && refusal != nil && !strings.Contains(refusal.Error(), "(encoding = ") {
-		return nil
 	}
 	return refusal
 }

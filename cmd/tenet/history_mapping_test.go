@@ -105,7 +105,7 @@ func TestOneRoundSettlesADraft(t *testing.T) {
 			for answer := range strings.SplitSeq(test.answers, "; ") {
 				draft = fillIn(t, draft, answer)
 			}
-			require.NoError(t, os.WriteFile("draft.map", []byte(draft+test.added), 0o600))
+			require.NoError(t, os.WriteFile("draft.map", []byte(fromEmpty(draft)+test.added), 0o600))
 			code, out, errs := tenet(t, "", "history", "check", "--page", "none", "--mapping", "draft.map", test.file)
 			assert.Equal(t, 1, code, "%s%s%s", draft, out, errs)
 		})

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -34,14 +33,8 @@ func (r indexRow) flags() []string {
 			flags = append(flags, arguments...)
 		}
 	}
-	if slices.Contains(needEmptyStart, path.Base(r.Name)) {
-		flags = append(flags, "--reading", "initial=default")
-	}
 	return flags
 }
-
-// needEmptyStart are the violations that a used object could have recorded too.
-var needEmptyStart = []string{"immediate-failure.edn", "dup-removes.log"}
 
 // TestIndex checks every recorded history of objects with the command line, and
 // compares the verdicts. TestIndexTransactions does this for histories of

@@ -52,7 +52,7 @@ func New(m model.Model, o Options) (*Checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := account.New(o.Name, o.Readings, account.Subject{Model: m, Infer: true})
+	a, err := account.New(o.Name, o.Readings, account.Subject{Model: m, Infer: true, StartsEmpty: o.StartsEmpty})
 	if err != nil {
 		return nil, err
 	}
@@ -347,5 +347,6 @@ func (c *Checker) Close(ctx context.Context) error {
 	} else {
 		c.compare(ctx, engine.Invalid)
 	}
+	c.askAtOnce(ctx)
 	return c.keep(c.account.Complete())
 }

@@ -42,6 +42,8 @@ type Options struct {
 	// the source of the history. The check begins with it. If only another value,
 	// except nil, explains the first events, the outcome is undecided.
 	Presumed model.Model
+	// StartsEmpty is like history.History.StartsEmpty.
+	StartsEmpty bool
 	// Readings settles how ambiguous operations are read.
 	Readings history.Readings
 }

@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -33,6 +34,8 @@ type reading struct {
 	// disagreement the result.
 	compared     engine.Outcome
 	disagreement string
+	// question is set by askAtOnce.
+	question string
 
 	owners map[string]int64 // the process of each named client of a mutex
 	// unsound, if not nil, is the reason why a violation could be false.
@@ -206,7 +209,7 @@ func (c *Checker) qualify(s *Status) {
 	if c.misread {
 		why = "late results change the meaning of earlier ones: check the history without --follow, or for a counter use --reading add-results=new"
 	}
-	if why != "" {
+	if why = cmp.Or(c.question, why); why != "" {
 		s.Outcome, s.Why, s.Violations = engine.Undecided, why, nil
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/explain"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/internal/prologue"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
@@ -37,6 +38,7 @@ func (c *Checker) confirm(ctx context.Context, o *object, v *Violation) *Violati
 	}
 	h = new(*h)
 	h.Readings = c.account.Settled(c.answers)
+	h.StartsEmpty = c.options.StartsEmpty
 	verdict, err := linearizability.Check(ctx, c.given, h, linearizability.Options{Memory: -1, Workers: 1})
 	switch {
 	case err != nil || verdict.Outcome != engine.Invalid:
@@ -52,7 +54,7 @@ func (c *Checker) confirm(ctx context.Context, o *object, v *Violation) *Violati
 }
 
 func (c *Checker) hasPrologue(ops []history.Operation) bool {
-	all, _ := prologue.Of(c.model, ops, false)
+	all, _ := prologue.Of(c.model, ops, prologue.Rules{})
 	return len(all) > 0
 }
 
@@ -94,6 +96,20 @@ func (c *Checker) decideExcused(ctx context.Context) error {
 	return nil
 }
 
+// askAtOnce takes the question that a check of the whole history asks, if the history
+// has ended with a question, and all its events are kept. One answer settles that one.
+func (c *Checker) askAtOnce(ctx context.Context) {
+	if c.alternative || !c.keeps || !account.IsQuestion(c.Status().Why) {
+		return
+	}
+	h := c.kept()
+	h.Readings = c.options.Readings
+	verdict, err := linearizability.Check(ctx, c.given, h, linearizability.Options{Memory: -1, NoExplanation: true})
+	if err == nil && verdict.Outcome == engine.Undecided && account.IsQuestion(verdict.Why) {
+		c.question = verdict.Why
+	}
+}
+
 // kept returns the history of the kept events.
 func (c *Checker) kept() *history.History {
 	b := history.Builder{Name: c.options.Name}
@@ -102,7 +118,9 @@ func (c *Checker) kept() *history.History {
 			break // c.pairing reports the flaw
 		}
 	}
-	return b.History()
+	h := b.History()
+	h.StartsEmpty = c.options.StartsEmpty
+	return h
 }
 
 func ofKey(h *history.History, key history.Value) *history.History {

@@ -57,7 +57,8 @@ func Draft(opts Options, read func(Options) (*history.History, error), cause err
 	}
 	if d.needsOnlyReadings() && !errors.As(cause, new(*history.Error)) {
 		d.text.Reset()
-		d.writeReadings()
+		// Unlike a mapping of fields, this one leaves the input its format.
+		d.writeReadings(d.lacksStart() && !d.detected.StartsEmpty())
 	}
 	return fmt.Sprintf("# Draft mapping for %s. Save it, replace each ?, and pass it with --mapping FILE.\n%s", display.Clean(s.name), &d.text)
 }
@@ -70,7 +71,7 @@ func newDraft(s *survey, given *Mapping, cause error, doubtsRoles bool) *draft {
 	d.writeEvents()
 	d.writeOutcomes()
 	d.writePatterns()
-	d.writeReadings()
+	d.writeReadings(d.lacksStart())
 	// The settings come first, but depend on what the sections leave open.
 	sections := d.text.String()
 	d.text.Reset()
@@ -461,14 +462,14 @@ func (d *draft) isAskedAbout(text string) bool {
 
 var readingFlag = regexp.MustCompile(`--reading ([a-z=,-]+)`)
 
-// writeReadings opens the questions that the cause names.
-func (d *draft) writeReadings() {
-	if d.asksEncoding() { // the setting answers it
-		d.writeSection(inReadings, "", nil)
-		return
-	}
+// writeReadings opens the questions that the cause names, and with asksStart also
+// the one about the initial state.
+func (d *draft) writeReadings(asksStart bool) {
 	var asked words
 	finding, _, _ := strings.Cut(d.cause, "\n") // further lines are advice
+	if d.asksEncoding() {                       // the setting answers it
+		finding = ""
+	}
 	for _, flag := range readingFlag.FindAllStringSubmatch(finding, -1) {
 		for answer := range strings.SplitSeq(flag[1], ",") {
 			name, _, _ := strings.Cut(answer, "=")
@@ -478,13 +479,28 @@ func (d *draft) writeReadings() {
 	var lines []line
 	for _, question := range history.Questions() {
 		if name, answers, _ := strings.Cut(question, "="); slices.Contains(asked, name) {
-			lines = append(lines, line{left: name, right: unanswered, comment: strings.ReplaceAll(answers, "|", ", ")})
+			lines = append(lines, readingLine(name, answers))
 		}
 	}
 	d.blankReadings = len(lines)
-	// Whether the store was in use shows only in a check, which would be a second round.
-	if _, isGiven := d.given.lookup(inReadings, "initial"); !isGiven && !slices.Contains(asked, "initial") {
-		lines = append(lines, line{left: "initial", right: unanswered, inactive: true, comment: "inferred if the store was in use, default if it starts empty"})
+	if asksStart && !slices.Contains(asked, "initial") {
+		lines = append(lines, readingLine("initial", ""))
+		d.blanks-- // this line alone is no reason for a draft
 	}
 	d.writeSection(inReadings, "The answers of tenet history check --reading, for the whole history.", lines)
+}
+
+func readingLine(name, answers string) line {
+	if name == "initial" {
+		answers = "empty|inferred if the store was in use|distinct if it held no value that the history writes"
+	}
+	return line{left: name, right: unanswered, comment: strings.ReplaceAll(answers, "|", ", ")}
+}
+
+// lacksStart reports whether the user has not said how the store began. Whether that matters
+// shows only in a check, and to ask then would take a second round.
+func (d *draft) lacksStart() bool {
+	_, isMapped := d.given.lookup(inReadings, "initial")
+	_, isSettled := d.readings.Answer("initial")
+	return !isMapped && !isSettled
 }

@@ -83,6 +83,17 @@ func (f Format) hasRecords() bool {
 	return f == CallsCSV || f == CallsJSON || f == CallsEDN || f == CallsLog
 }
 
+// StartsEmpty reports whether the tools that write the format test a new store. That
+// is not so for [JepsenJSON], which scripts write, and Jepsen does not.
+func (f Format) StartsEmpty() bool {
+	switch f {
+	case JepsenEDN, JepsenLog, KVLog, ViolinLog, AwditText, PlumeText, Dbcop, DbcopJSON, DbcopText:
+		return true
+	default:
+		return false
+	}
+}
+
 // Formats returns all formats.
 func Formats() []Format {
 	formats := make([]Format, len(about))

@@ -47,7 +47,8 @@ func ExampleReview() {
 	fmt.Println(question)
 
 	draft := format.Draft(format.Options{}, read, question)
-	mapping, _ := format.ParseMapping([]byte(strings.Replace(draft, "amount = ?", "amount = input", 1)), "calls.map")
+	answers := strings.NewReplacer("amount = ?", "amount = input", "initial = ?", "initial = empty")
+	mapping, _ := format.ParseMapping([]byte(answers.Replace(draft)), "calls.map")
 	h, _ = read(format.Options{Mapping: mapping})
 	fmt.Println(check(h))
 	// Output:

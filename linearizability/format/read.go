@@ -164,6 +164,7 @@ func finish(h *history.History, info *Info, opts *Options) {
 	info.note(opts.Mapping.unusedNote(opts.used))
 	info.note(opts.clients.legend())
 	h.SameClient, h.Anonymous = opts.clients.first, info.Anonymous
+	h.StartsEmpty = info.Format.StartsEmpty()
 	info.share(h)
 }
 

@@ -210,7 +210,7 @@ func accessOf(micro history.Value) (name string, access history.Entry) {
 // nothing, if such a value is written again.
 func clearInitialValues(h *history.History, written map[history.Entry]bool, m *Mapping) bool {
 	initial := initialValues(h, written)
-	if answer, _ := m.lookup(inReadings, "initial"); answer == "default" {
+	if answer, _ := m.lookup(inReadings, "initial"); statesEmpty(answer) {
 		maps.DeleteFunc(initial, func(_, v history.Value) bool { return !isZero(v) })
 	}
 	var example history.Entry
@@ -239,13 +239,16 @@ func clearInitialValues(h *history.History, written map[history.Entry]bool, m *M
 	return true
 }
 
+// statesEmpty reports whether an answer to the question "initial" means a new store.
+func statesEmpty(answer string) bool { return answer == "default" || answer == "empty" }
+
 // doubtsInitialValues reports whether the input has statements that speak against
 // taking a first read for an initial value: one read returns what nothing wrote to
 // its key, although another finds nothing.
 func (s *survey) doubtsInitialValues() bool {
 	answer, _ := s.readings.Answer("initial")
 	commits := slices.ContainsFunc(s.ops, func(op history.Operation) bool { return op.F == "commit" })
-	if answer == "inferred" || s.column[roleTxn] == "" && !commits {
+	if answer != "" && !statesEmpty(answer) || s.column[roleTxn] == "" && !commits {
 		return false
 	}
 	written := map[history.Entry]bool{}
@@ -260,7 +263,7 @@ func (s *survey) doubtsInitialValues() bool {
 		}
 	}
 	// The reader does not see an answer of the flag, so that one is checked too.
-	return findsUnwritten && (findsNothing || answer == "default") && !combines(s.ops)
+	return findsUnwritten && (findsNothing || statesEmpty(answer)) && !combines(s.ops)
 }
 
 func initialValues(h *history.History, written map[history.Entry]bool) map[history.Value]history.Value {

@@ -86,7 +86,7 @@ var questions = []string{
 	"error-texts=unknown|ok",
 	"results=ignored|outcome|previous|token",
 	"add-results=new|old|ignored|unit",
-	"initial=inferred|default",
+	"initial=inferred|default|empty|distinct",
 	"replies=literal|decoded",
 	"scopes=ignored|keys",
 }

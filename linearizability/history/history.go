@@ -99,6 +99,10 @@ type History struct {
 	// Anonymous is true if the source names no clients, so that each operation
 	// has a process of its own.
 	Anonymous bool
+	// StartsEmpty is true if the format's convention is a new store, as Jepsen's is.
+	// A violation then stands although a used store could explain it, unless Readings
+	// says that the store was in use.
+	StartsEmpty bool
 	// Assumptions lists what the reader dropped or guessed. Checks copy them to
 	// their verdicts.
 	Assumptions []Assumption

@@ -32,6 +32,7 @@ func judgeCausalReverse(r *run) error {
 	}
 	acknowledged := r.completed("write")
 	reads := r.completed("read")
+	old := r.oldValues(reads, written)
 	slices.Sort(reads)
 	for _, i := range reads {
 		values, err := r.elements(i)
@@ -42,7 +43,7 @@ func judgeCausalReverse(r *run) error {
 		last := int32(none)
 		for _, v := range values {
 			seen[v] = true
-			if w, known := written[v]; known && w > last { // writes are in order of their calls
+			if w, known := written[v]; known && !old[v] && w > last { // writes are in order of their calls
 				last = w
 			} else if !known {
 				r.ignoreElement(i, v)
@@ -64,5 +65,17 @@ func judgeCausalReverse(r *run) error {
 	}
 	r.count("writes", len(written))
 	r.count("reads", len(reads))
+	return nil
+}
+
+// oldValues returns the written values that count as left by an earlier run. That needs
+// a sign of one: the first read has returned a value before its write was called.
+func (r *run) oldValues(reads []int32, written map[history.Value]int32) map[history.Value]bool {
+	always := r.inAllReads(reads)
+	for v := range always {
+		if w, isWritten := written[v]; isWritten && r.op(reads[0]).Return < r.op(w).Call && r.mayBeOld(reads[0], true) {
+			return always
+		}
+	}
 	return nil
 }

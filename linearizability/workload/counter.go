@@ -8,7 +8,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
-// jepsenCounter is the check of jepsen.checker/counter. The counter begins at 0
+// jepsenCounter is the check of jepsen.checker/counter. A new counter begins at 0,
 // and only grows: a read must return at least the sum of the adds that were
 // acknowledged before the read began, and at most the sum of all adds that were
 // invoked before the read ended, except the failed ones. Negative adds are an
@@ -36,36 +36,35 @@ func judgeCounter(r *run) error {
 		return err
 	}
 	reads := r.completed("read")
+	observers := slices.Concat(reads, r.addsWithSums())
+	possible := r.newCounterStart(-maxStart)
+	for _, i := range observers {
+		_, _, sums := r.boundsOf(i, invoked, acknowledged)
+		possible.observe(i, []span{sums})
+	}
+	start := possible.value()
 	errors := 0
-	for _, i := range slices.Concat(reads, r.addsWithSums()) {
+	for _, i := range observers {
 		op := r.op(i)
 		value, isInt := r.result(i).Int()
 		if !isInt {
 			return r.errorf(i, "read of a counter: expected a 64-bit integer, found the %s %s", op.Output.Kind(), brief(op.Output))
 		}
-		must := sort.Search(len(acknowledged.times), func(k int) bool { return acknowledged.times[k] >= op.Call })
-		may := sort.Search(len(invoked.times), func(k int) bool { return invoked.times[k] > op.Return })
-		lower, upper := acknowledged.sums[must], invoked.sums[may]
-		if op.F == "add" {
-			n, _ := op.Input.Int()
-			if _, before := r.answers.Sums(); before {
-				upper -= n
-			} else {
-				lower += n
-			}
-		}
+		must, may, sums := r.boundsOf(i, invoked, acknowledged)
+		lower, upper := start+sums.low, start+sums.high
 		switch {
 		case op.F == "add" && (value < lower || value > upper):
 			errors++
-			r.find("wrong-sum", slices.Clone(invoked.ops[:may]), "%s returned %d, but the other adds allow only %d to %d", r.name(i), value, lower, upper)
+			r.find("wrong-sum", slices.Clone(invoked.ops[:may]),
+				"%s returned %d, but the other adds allow only %d to %d%s", r.name(i), value, lower, upper, withStart(start))
 		case value < lower:
 			errors++
 			r.find("too-low", append([]int32{i}, acknowledged.ops[:must]...),
-				"%s returned %d, but the %d adds acknowledged before it began sum to %d", r.name(i), value, must, lower)
+				"%s returned %d, but the %d adds acknowledged before it began sum to %d%s", r.name(i), value, must, lower, withStart(start))
 		case value > upper:
 			errors++
 			r.find("too-high", append([]int32{i}, invoked.ops[:may]...),
-				"%s returned %d, but all %d adds invoked before it ended sum to %d", r.name(i), value, may, upper)
+				"%s returned %d, but all %d adds invoked before it ended sum to %d%s", r.name(i), value, may, upper, withStart(start))
 		}
 	}
 	r.count("adds", len(invoked.ops))
@@ -73,6 +72,25 @@ func judgeCounter(r *run) error {
 	r.count("reads", len(reads))
 	r.count("out of bounds", errors)
 	return nil
+}
+
+// boundsOf returns the numbers of the adds that the result of operation i must and may
+// include, and their sums.
+func (r *run) boundsOf(i int32, invoked, acknowledged *tally) (must, may int, sums span) {
+	op := r.op(i)
+	must = sort.Search(len(acknowledged.times), func(k int) bool { return acknowledged.times[k] >= op.Call })
+	may = sort.Search(len(invoked.times), func(k int) bool { return invoked.times[k] > op.Return })
+	sums = span{acknowledged.sums[must], invoked.sums[may]}
+	if op.F != "add" {
+		return must, may, sums
+	}
+	n, _ := op.Input.Int()
+	if _, before := r.answers.Sums(); before {
+		sums.high -= n
+	} else {
+		sums.low += n
+	}
+	return must, may, sums
 }
 
 // addsWithSums returns the adds whose results are read as values of the counter.

@@ -70,8 +70,13 @@ func judgeEventualSet(r *run) error {
 	} else {
 		p.report()
 	}
+	// The elements of an earlier run may still be spreading, but have arrived by the end.
+	last := r.inAllReads(p.reads[max(len(p.reads)-1, 0):])
 	for _, v := range slices.SortedFunc(maps.Keys(p.unexpected), history.Compare) {
 		read := p.unexpected[v]
+		if _, isAdded := p.index[v]; last[v] && r.mayBeOld(read, isAdded) {
+			continue
+		}
 		r.find("unexpected", []int32{read}, "%s returned %s, which was never added before that read ended", r.name(read), brief(v))
 	}
 	return nil
@@ -117,13 +122,15 @@ func judgeEventualCounter(r *run, negative bool) error {
 			reach = span{reach.low + min(n, 0), reach.high + max(n, 0)}
 		}
 	}
+	finals := slices.DeleteFunc(r.completed("read"), func(i int32) bool { return !r.op(i).Final })
+	start := r.startOfEventualCounter(finals, adds, reach, negative)
 	for _, i := range r.addsWithSums() { // a replica may have seen any of the other adds
-		if value, _ := r.result(i).Int(); value < reach.low || value > reach.high {
-			r.find("wrong-sum", slices.Clone(adds), "%s returned %d, but the adds allow only %d to %d", r.name(i), value, reach.low, reach.high)
+		low, high := start+reach.low, start+reach.high
+		if value, _ := r.result(i).Int(); value < low || value > high {
+			r.find("wrong-sum", slices.Clone(adds), "%s returned %d, but the adds allow only %d to %d%s", r.name(i), value, low, high, withStart(start))
 			break
 		}
 	}
-	finals := slices.DeleteFunc(r.completed("read"), func(i int32) bool { return !r.op(i).Final })
 	r.count("adds", len(adds))
 	r.count("final reads", len(finals))
 	if len(finals) == 0 {
@@ -134,7 +141,7 @@ func judgeEventualCounter(r *run, negative bool) error {
 		if !isInt {
 			return r.errorf(read, "read of a counter: expected a 64-bit integer, found %s", brief(r.op(read).Output))
 		}
-		r.judgeFinalSum(read, value, adds)
+		r.judgeFinalSum(read, value, start, adds)
 	}
 	if slices.ContainsFunc(finals, func(i int32) bool { return r.op(i).Output != r.op(finals[0]).Output }) {
 		r.note("the final reads do not all return the same value")
@@ -149,25 +156,62 @@ type span struct{ low, high int64 }
 // each add of unknown outcome.
 const maxSpans = 1 << 14
 
-func (r *run) judgeFinalSum(read int32, value int64, adds []int32) {
-	op := r.op(read)
-	adds = adds[:sort.Search(len(adds), func(k int) bool { return r.op(adds[k]).Call > op.Return })]
-	certain, uncertain, sums := int64(0), 0, []span{{0, 0}}
-	for _, i := range adds {
-		n, _ := r.op(i).Input.Int()
-		if r.op(i).Status == history.OK && r.op(i).Return < op.Call {
-			certain += n
-			continue
-		}
-		uncertain++
-		if sums = withOptional(sums, n); len(sums) > maxSpans {
-			r.undecided("the adds of unknown outcome have too many possible sums")
-			return
+// startOfEventualCounter returns the initial value in this reading.
+func (r *run) startOfEventualCounter(finals, adds []int32, reach span, negative bool) int64 {
+	start := r.newCounterStart(0)
+	if negative {
+		start = r.newCounterStart(-maxStart)
+	}
+	for _, i := range r.addsWithSums() {
+		start.observe(i, []span{reach})
+	}
+	for _, read := range finals {
+		if total := r.finalSum(read, adds); total.sums != nil {
+			start.observe(read, total.sums)
 		}
 	}
-	if !slices.ContainsFunc(sums, func(s span) bool { return certain+s.low <= value && value <= certain+s.high }) {
-		r.find("wrong-sum", append([]int32{read}, adds...), "%s, a final read, returned %d, but the acknowledged adds sum to %d, and no subset of the %d uncertain adds explains the difference",
-			r.name(read), value, certain, uncertain)
+	return start.value()
+}
+
+// finalSum is what the adds may have summed to at a final read.
+type finalSum struct {
+	adds      []int32 // that were called in time
+	certain   int64   // the sum of those that were acknowledged in time
+	uncertain int     // the number of the others
+	sums      []span  // nil if there are too many
+}
+
+func (r *run) finalSum(read int32, adds []int32) finalSum {
+	op := r.op(read)
+	total := finalSum{adds: adds[:sort.Search(len(adds), func(k int) bool { return r.op(adds[k]).Call > op.Return })]}
+	sums := []span{{0, 0}}
+	for _, i := range total.adds {
+		n, _ := r.op(i).Input.Int()
+		if r.op(i).Status == history.OK && r.op(i).Return < op.Call {
+			total.certain += n
+			continue
+		}
+		total.uncertain++
+		if sums = withOptional(sums, n); len(sums) > maxSpans {
+			return total
+		}
+	}
+	for _, s := range sums {
+		total.sums = append(total.sums, span{total.certain + s.low, total.certain + s.high})
+	}
+	return total
+}
+
+func (r *run) judgeFinalSum(read int32, value, start int64, adds []int32) {
+	total := r.finalSum(read, adds)
+	if total.sums == nil {
+		r.undecided("the adds of unknown outcome have too many possible sums")
+		return
+	}
+	if !contains(total.sums, value-start) {
+		r.find("wrong-sum", append([]int32{read}, total.adds...),
+			"%s, a final read, returned %d, but the acknowledged adds sum to %d%s, and no subset of the %d uncertain adds explains the difference",
+			r.name(read), value, start+total.certain, withStart(start), total.uncertain)
 	}
 }
 
@@ -177,14 +221,19 @@ func withOptional(sums []span, n int64) []span {
 	for _, s := range sums {
 		sums = append(sums, span{s.low + n, s.high + n})
 	}
+	return merged(sums)
+}
+
+// merged returns one or more spans as sorted, disjoint ones.
+func merged(sums []span) []span {
 	slices.SortFunc(sums, func(a, b span) int { return cmp.Compare(a.low, b.low) })
-	merged := sums[:1]
+	disjoint := sums[:1]
 	for _, s := range sums[1:] {
-		if last := &merged[len(merged)-1]; s.low <= last.high+1 {
+		if last := &disjoint[len(disjoint)-1]; s.low <= last.high+1 {
 			last.high = max(last.high, s.high)
 		} else {
-			merged = append(merged, s)
+			disjoint = append(disjoint, s)
 		}
 	}
-	return merged
+	return disjoint
 }

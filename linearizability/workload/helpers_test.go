@@ -63,7 +63,9 @@ func build(t require.TestingT, events []history.Event) *history.History {
 		e.Line = i + 1
 		require.NoError(t, b.Add(e))
 	}
-	return b.History()
+	h := b.History()
+	h.StartsEmpty = true // as in Jepsen
+	return h
 }
 
 func num(n int64) history.Value { return history.Int(n) }
@@ -145,7 +147,7 @@ func requireEvidence(t require.TestingT, c Check, h *history.History, o Options,
 	for _, f := range v.Findings {
 		require.NotEmpty(t, f.Sentence)
 		require.NotEmpty(t, f.Ops)
-		alone := &history.History{Name: h.Name, Readings: h.Readings}
+		alone := &history.History{Name: h.Name, Readings: h.Readings, StartsEmpty: true}
 		for k, i := range f.Ops {
 			if k > 0 {
 				require.Less(t, f.Ops[k-1], i, "operations in increasing order, none twice")

@@ -90,6 +90,19 @@ func (r *run) removed(i int32) ([]history.Value, error) {
 	return op.Output.Elems(), nil
 }
 
+// firstDrain returns the time by which a drain had emptied the queue, or history.Never.
+func (r *run) firstDrain() int64 {
+	if drains := r.completed("drain"); len(drains) > 0 {
+		return r.op(drains[0]).Return
+	}
+	return history.Never
+}
+
+// mayBeLeft reports whether removal i counts as that of an element from an earlier run.
+func (r *run) mayBeLeft(i int32, isEnqueued bool, drained int64) bool {
+	return r.op(i).Call <= drained && r.mayBeOld(i, isEnqueued)
+}
+
 func judgeTotalQueue(r *run) error {
 	passages, err := r.passages()
 	if err != nil {
@@ -106,6 +119,7 @@ func judgeTotalQueue(r *run) error {
 			silent++
 		}
 	}
+	drained := r.firstDrain()
 	attempted, acknowledged, ok, lost, unexpected, duplicated, recovered := 0, 0, 0, 0, 0, 0, 0
 	for _, p := range passages {
 		in, sure, out := len(p.attempts), len(p.acknowledged), len(p.removals)
@@ -114,6 +128,7 @@ func judgeTotalQueue(r *run) error {
 		ok += min(in, out)
 		recovered += max(0, min(in, out)-sure)
 		switch {
+		case in == 0 && r.mayBeLeft(p.removals[0], false, drained):
 		case in == 0:
 			unexpected += out
 			r.find("unexpected", p.removals[:1], "%s returned %s, which was never enqueued", r.name(p.removals[0]), brief(p.value))
@@ -162,14 +177,20 @@ func judgeQueue(r *run) error {
 		return err
 	}
 	removed := 0
+	drained := r.firstDrain()
 	for _, p := range passages {
 		removed += len(p.removals)
+		old := 0 // copies from before the history
 		for k, i := range p.removals {
 			before := 0 // enqueues that were called before this removal returned
 			for before < len(p.attempts) && r.op(p.attempts[before]).Call <= r.op(i).Return {
 				before++
 			}
-			if before > k {
+			if before+old > k {
+				continue
+			}
+			if r.mayBeLeft(i, len(p.attempts) > 0, drained) {
+				old++
 				continue
 			}
 			r.find("unexpected", append(p.attempts[:before:before], p.removals[:k+1]...), "%s returned %s, which until then was to be enqueued %d times and had come out %d",

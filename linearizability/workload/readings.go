@@ -23,7 +23,7 @@ func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 		return Verdict{}, err
 	}
 	usual, examined := a.Read(h, a.Default()), make([]bool, len(h.Operations))
-	v, err := c.runReading(usual, o, examined)
+	v, err := c.runReading(a, usual, o, examined)
 	if err != nil {
 		return Verdict{}, err
 	}
@@ -35,11 +35,17 @@ func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 	if c == &bank && o.Total == nil {
 		a.Assume(0, "the first read shows the total; --total sets it")
 	}
-	v.Assumptions = append(a.Assumptions(usual), v.Assumptions...)
+	shown := usual
 	why := a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
-		other, err := c.runReading(a.Read(h, answers), o, examined)
+		reading := a.Read(h, answers)
+		other, err := c.runReading(a, reading, o, examined)
+		// The default reading blames the first reads of a used store, which may be right.
+		if answers == usual.Answers.IfInUse() && other.Outcome == engine.Invalid {
+			v, shown = other, reading
+		}
 		return other.Outcome, err
 	})
+	v.Assumptions = append(a.Assumptions(shown), v.Assumptions...)
 	if why != "" {
 		v.Outcome, v.Why, v.Findings, v.Omitted = engine.Undecided, why, nil, 0
 	}

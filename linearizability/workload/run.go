@@ -18,6 +18,7 @@ type run struct {
 	key      history.Value
 	ops      []int32 // of this key, in order of their Call
 	verdict  *Verdict
+	account  *account.Account
 	answers  account.Answers
 	examined []bool // by operation; see result
 }

@@ -35,12 +35,14 @@ func judgeSet(r *run) error {
 		present[e] = true
 	}
 	added := r.judgeAdds(final, present)
+	always := r.inAllReads(reads)
 	unexpected, recovered, ok := 0, 0, 0
 	for _, e := range elements {
 		acknowledged, attempted := added[e]
 		switch {
 		case !present[e]: // seen before in this loop
 			continue
+		case !attempted && always[e] && r.mayBeOld(final, false):
 		case !attempted:
 			unexpected++
 			r.find("unexpected", []int32{final}, "%s returned %s, which was never added", r.name(final), brief(e))

@@ -71,8 +71,8 @@ type Finding struct {
 	// Sentence describes it, and names the operations by process and line.
 	Sentence string
 	// Ops are the operations that show it, as indices of History.Operations in
-	// increasing order. A history of these operations alone has this violation
-	// too.
+	// increasing order. In a store that starts empty, a history of these
+	// operations alone has this violation too.
 	Ops []int32
 }
 
@@ -132,11 +132,21 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 	if h.Untimed && !c.untimed {
 		return Verdict{}, &history.Error{Name: h.Name, Msg: fmt.Sprintf("the history has no real-time order, which the check %s needs: expected invocations and completions", c.name)}
 	}
-	return c.runReadings(h, o)
+	v, err := c.runReadings(h, o)
+	if err != nil || v.Outcome != engine.Undecided {
+		return v, err
+	}
+	v.Why = account.AskAtOnce(v.Why, h.Readings, func(readings history.Readings) string {
+		answered := *h
+		answered.Readings = readings
+		other, _ := c.runReadings(&answered, o) // an error is no question
+		return other.Why
+	})
+	return v, nil
 }
 
 // runReading checks one reading of a history, and marks the results that it examines.
-func (c *check) runReading(reading account.Reading, o Options, examined []bool) (Verdict, error) {
+func (c *check) runReading(a *account.Account, reading account.Reading, o Options, examined []bool) (Verdict, error) {
 	h := reading.History
 	clear(examined)
 	skipped, doubtful, err := c.unknownOperations(h)
@@ -151,7 +161,7 @@ func (c *check) runReading(reading account.Reading, o Options, examined []bool) 
 	total.Outcome = engine.Valid
 	succeeded := false
 	for i, key := range keys {
-		r := &run{history: h, options: o, key: key, ops: parts[i], verdict: &total, answers: reading.Answers, examined: examined}
+		r := &run{history: h, options: o, key: key, ops: parts[i], verdict: &total, account: a, answers: reading.Answers, examined: examined}
 		succeeded = succeeded || slices.ContainsFunc(parts[i], func(i int32) bool { return r.op(i).Status == history.OK })
 		if err := c.judge(r); err != nil {
 			return Verdict{}, err

@@ -10,9 +10,11 @@
 //
 // A violation must rest on no guess. So it passes [Account.Compare], which tries other
 // keys and meanings, and [Account.DoubtViolation], which tries other initial states.
+// [AskAtOnce] then sees to it that each answer to a question gives a verdict.
 package account
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -35,12 +37,16 @@ type Subject struct {
 	Updates []string
 	// Counter is true for a workload check that can examine the results of additions.
 	Counter bool
+	// StartsEmpty is history.History.StartsEmpty. Of sets it.
+	StartsEmpty bool
 }
 
 // Account is what the operations of one history have shown so far.
 type Account struct {
 	subject Subject
-	chosen  history.Readings
+	// stated has the user's answers. In chosen, an answer that refines another is
+	// replaced by that one.
+	stated, chosen history.Readings
 	// builtIn is the name of the model, if package model defines it.
 	builtIn string
 	// defaults is that model without the user's options.
@@ -55,9 +61,8 @@ type Account struct {
 	replies   replyEvidence
 	scopes    scopeEvidence
 	arguments argumentKeys
-	// foundOld and commonInit are set by FoundOld.
-	foundOld   *history.Operation
-	commonInit history.Value
+	// foundOld is set by FoundOld.
+	foundOld *Old
 	// ones is true if a dropped result is 1, so that 0 may be its opposite.
 	ones bool
 	// lastWrite is the key and value of the last write, and swaps is true if a write
@@ -88,7 +93,7 @@ type hinted struct {
 
 // New returns an empty account of the named input.
 func New(name string, chosen history.Readings, s Subject) (*Account, error) {
-	a := &Account{subject: s, chosen: chosen, listed: history.History{Name: name}, byName: map[string]*function{}}
+	a := &Account{subject: s, stated: chosen, chosen: withoutRefinements(chosen), listed: history.History{Name: name}, byName: map[string]*function{}}
 	if s.Model != nil {
 		if m, err := model.New(s.Model.Name(), model.Options{}); err == nil && reflect.TypeOf(m) == reflect.TypeOf(s.Model) {
 			a.builtIn = m.Name()
@@ -101,6 +106,7 @@ func New(name string, chosen history.Readings, s Subject) (*Account, error) {
 // Of returns the account of a whole history, and the history to pass to Read.
 // It does not change h.
 func Of(h *history.History, s Subject) (*Account, *history.History, error) {
+	s.StartsEmpty = h.StartsEmpty
 	a, err := New(h.Name, h.Readings, s)
 	if err != nil {
 		return nil, nil, err
@@ -192,8 +198,11 @@ func (a *Account) writesValue(op *history.Operation) bool {
 func (a *Account) Assumptions(r Reading) []history.Assumption {
 	var all history.History
 	for _, q := range a.questions() {
-		if q.example != nil {
-			all.Assumptions = append(all.Assumptions, q.assumption(r.Answers[q.topic]))
+		// A verdict that the rule for used stores has passed needs no new store.
+		isTried := q.topic == initial && a.MayBeInUse() && !r.Answers.InUse()
+		if q.example != nil && !isTried {
+			stated, _ := a.stated.Answer(topics[q.topic]) // it may refine the reading's answer
+			all.Assumptions = append(all.Assumptions, q.assumption(cmp.Or(stated, r.Answers[q.topic])))
 		}
 	}
 	if r.InitWhy != "" {

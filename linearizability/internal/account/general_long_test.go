@@ -81,7 +81,7 @@ func verify(t *testing.T, check string, f format.Format, s spelling, v variant, 
 	}
 	readings := strings.Trim(s.readings+",results=outcome", ",")
 	for _, a := range decideFile(t, check, f, file, readings) {
-		if a.outcome == engine.Undecided && v.want == engine.Invalid && strings.Contains(a.why, "initial=inferred if it was in use") {
+		if a.outcome == engine.Undecided && v.want == engine.Invalid && strings.Contains(a.why, "initial=inferred") {
 			readings += ",initial=default" // a used store could have returned that result
 			break
 		}

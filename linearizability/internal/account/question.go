@@ -49,6 +49,8 @@ var meanings = map[string]string{
 	"add-results=unit":     "the value of an addition is its result, and its amount is 1",
 	"initial=inferred":     "the store was in use, and results show its initial state",
 	"initial=default":      "a first result does not show the initial value",
+	"initial=empty":        "the store was new, and a missing key reads as nil or as a blank value",
+	"initial=distinct":     "the store was in use, and held no value that the history writes",
 	"replies=literal":      "a result that looks like a printed reply is itself the value",
 	"replies=decoded":      "a result that looks like a printed reply stands for a value, nil or an error",
 	"scopes=ignored":       "an unused field or argument, such as a path or bucket, does not name the object",
@@ -173,8 +175,12 @@ func (a *Account) initialQuestion(checksSums bool) question {
 		return q
 	}
 	if !a.subject.Infer {
-		q := question{topic: initial, example: a.foundOld, usual: "default"}
-		q.offer("inferred", ifInvalid, true)
+		q := question{topic: initial, usual: "default"}
+		if a.foundOld != nil {
+			q.example = &a.foundOld.Read
+		}
+		// No format says whether a missing key reads as nil or as 0.
+		q.offer("inferred", ifInvalid, !a.subject.StartsEmpty || a.foundOld != nil && a.foundOld.IsBlank())
 		return q
 	}
 	return question{topic: initial, usual: "inferred"} // Start and DoubtViolation raise it
@@ -193,6 +199,9 @@ func (a *Account) Default() Answers {
 // default one.
 const maxReadings = 16
 
+// tooManyReadings is in the reason why a history with more is undecided.
+const tooManyReadings = "readings, and at most"
+
 // Compare takes the outcome of the default reading, and calls check for each other
 // combination of supported answers. It returns "" if all agree, and otherwise the
 // reason why the history is undecided. An error of check means that the model
@@ -205,8 +214,8 @@ func (a *Account) Compare(outcome engine.Outcome, check func(Answers) (engine.Ou
 	all := a.combinations(outcome)
 	usual := all[0]
 	if len(all) > maxReadings {
-		return fmt.Sprintf("the history has %d readings, and at most %d are checked: it is %s with %s; %s",
-			len(all), maxReadings, outcome, usual.flag(all[len(all)-1]), remedy)
+		return fmt.Sprintf("the history has %d %s %d are checked: it is %s with %s; %s",
+			len(all), tooManyReadings, maxReadings, outcome, usual.flag(all[len(all)-1]), remedy)
 	}
 	for _, answers := range all[1:] {
 		if other, err := check(answers); err == nil && other != outcome {
@@ -243,10 +252,15 @@ const remedy = "choose with that flag (in Go, history.Readings)"
 
 // remedyFor is the remedy if the answers have another outcome than the default ones.
 func (a *Account) remedyFor(answers Answers) string {
-	if a.commonInit.IsNil() || !answers.InUse() {
+	switch old := a.foundOld; {
+	case old == nil || !answers.InUse():
 		return remedy
+	case old.Repeats:
+		return remedy + ifDistinct(answers.beyond(a.Default().IfInUse()))
+	case !old.Common.IsNil():
+		return remedy + ", or pass --init " + shellWord(old.Common) + " if all keys start so"
 	}
-	return remedy + ", or pass --init " + shellWord(a.commonInit) + " if all keys start so"
+	return remedy
 }
 
 // beyond returns the entries of history.Readings in which the answers differ from others.

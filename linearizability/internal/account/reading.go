@@ -26,7 +26,7 @@ func (a *Account) Read(h *history.History, answers Answers) Reading {
 		return r
 	}
 	inferred, why := inferrer.InferInit(r.History)
-	if why != "" && answers[initial] == "default" && !a.checksSums(&answers) {
+	if why != "" && answers[initial] == "default" && !a.checksSums(&answers) && !a.showsBlankStart(inferred, r.History) {
 		return r
 	}
 	if why != "" && a.declines(inferred, &r) {

@@ -90,6 +90,17 @@ func (a *Account) declines(inferred model.Model, r *Reading) bool {
 	return clues.Of(m, r.History).Weakness(usual, a.startsAlike(&r.Answers)) != ""
 }
 
+// showsBlankStart reports whether the inferred values are those of an empty store, and
+// the user allows for any blank value.
+func (a *Account) showsBlankStart(inferred model.Model, h *history.History) bool {
+	m, isValued := inferred.(valued)
+	if !isValued || !a.MayStartBlank() {
+		return false
+	}
+	shown := clues.Of(m, h).Shown()
+	return len(shown) == 0 || clues.IsBlank(shown[0].Value) && clues.AllAre(shown, shown[0].Value)
+}
+
 // Doubt returns why a valid reading is undecided, or "".
 func (s *Start) Doubt() string {
 	review := s.Review()
@@ -147,7 +158,7 @@ func (a *Account) emptyValue() history.Value {
 // Defaults returns the reading with each empty or zero value for all keys, if that
 // might explain more than the reading does.
 func (s *Start) Defaults() []Reading {
-	if s.settled {
+	if s.settled && !s.account.MayStartBlank() {
 		return nil
 	}
 	blanks := clues.Blanks(s.model, s.reading.History)

@@ -9,8 +9,8 @@
 //   - A read of 0, false, "" or an empty collection counts even if an operation
 //     writes that value later. If keys of kv start as "", deleted keys read as ""
 //     too.
-//   - Other values do not count if each is also written to its key, or was written
-//     to another before. They do if two keys agree, or precede all writes.
+//   - Other values do not count if each is also the first to be written to its key, or
+//     was written to another before. They do if two keys agree, or precede all writes.
 //   - Nor do they count if registers or counters show different values, if an
 //     addition begins before the first read of any counter ends, or if their values
 //     show only during a write while some key shows none.

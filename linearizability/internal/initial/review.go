@@ -21,7 +21,7 @@ type Review struct {
 	// firstWrites has the first write of each inferred value that is not blank, to any
 	// key. It is nil until there is one.
 	firstWrites map[history.Value]*history.Operation
-	// rewrites has, for each key, a write of the value that the key starts with.
+	// rewrites has, for each key, an early write of the value that the key starts with.
 	rewrites map[history.Value]*history.Operation
 	// firstWrite is the earliest call of any write.
 	firstWrite int64
@@ -63,7 +63,9 @@ func (r *Review) Add(op *history.Operation) {
 		if first == nil || op.Call < first.Call {
 			r.firstWrites[a.Value] = op
 		}
-		if a.Value == cmp.Or(r.inferred[a.Key], r.usual) && r.rewrites[a.Key] == nil {
+		// A value may well return after another one, as a balance does.
+		isFirst := op.Call <= r.clues.key(a.Key).overwritten
+		if isFirst && a.Value == cmp.Or(r.inferred[a.Key], r.usual) && r.rewrites[a.Key] == nil {
 			r.rewrites[a.Key] = op
 		}
 	}

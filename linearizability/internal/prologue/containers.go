@@ -11,30 +11,39 @@ import (
 // This file has the prologues of queues, stacks, sets and lists.
 
 // elements returns the insertions of the elements that a container returned more often
-// than they had been inserted.
+// than they had been inserted. A FIFO queue may have held more.
 func (o *object) elements() []Prologue {
 	old := o.reachable(o.unaccounted())
-	if len(old) == 0 {
-		return nil
+	inserted := o.insertedValues()
+	if o.Distinct {
+		old = slices.DeleteFunc(old, func(c call) bool { return inserted[c.action.A] })
 	}
-	all := []Prologue{o.insertions(old)}
-	if o.model.Shape() != model.Queue || o.anyOrder || !o.reusesValues(old) {
-		return all
+	var contents [][]call
+	if len(old) > 0 {
+		contents = append(contents, old)
 	}
-	// An earlier run has left values that this one inserts too, so an old element may
-	// pass for a new one. The old ones leave first: they end before the removal of a
-	// value that may be the first new one, or they never end.
-	mayBeFirst := map[history.Value]bool{}
-	for _, c := range o.early(func(c call) bool { return c.action.Op == model.Insert }) {
-		mayBeFirst[c.action.A] = mayBeFirst[c.action.A] || c.action.Op == model.Insert
+	if o.model.Shape() == model.Queue && !o.AnyOrder && !o.Distinct {
+		contents = append(contents, o.longerContents(old)...)
 	}
-	removals := slices.DeleteFunc(slices.Clone(o.calls), func(c call) bool { return !c.removes() })
-	for n := len(old) + 1; n <= len(removals) && len(all) < limit; n++ {
-		if n == len(removals) || mayBeFirst[removals[n].action.A] {
-			all = append(all, o.insertions(removals[:n]))
-		}
+	var all []Prologue
+	for _, content := range contents {
+		all = append(all, o.withMarks(content, inserted)...)
 	}
 	return all
+}
+
+// insertedValues returns the values that the history has tried to insert.
+func (o *object) insertedValues() map[history.Value]bool {
+	inserted := map[history.Value]bool{}
+	for _, c := range o.calls {
+		if c.action.Op == model.Insert {
+			inserted[c.action.A] = true
+		}
+	}
+	for _, op := range o.failed {
+		inserted[op.Input] = true
+	}
+	return inserted
 }
 
 func (c call) removes() bool { return c.action.Op == model.Remove && c.action.Known }
@@ -56,12 +65,6 @@ func (o *object) unaccounted() []call {
 			seen[v] = append(seen[v], c)
 		}
 	}
-	// If a removal returns the value of a failed insertion, that is the bug.
-	for _, op := range o.failed {
-		if inserted[op.Input] == nil { // and nothing has retried it
-			inserted[op.Input] = []event{{op.Call, 1}}
-		}
-	}
 	var old []call
 	for _, v := range values {
 		slices.SortStableFunc(seen[v], func(a, b call) int { return cmp.Compare(a.Return, b.Return) })
@@ -76,7 +79,7 @@ func (o *object) oldCopies(seen []call, inserted tally) []call {
 	var removals, old []call
 	for _, c := range seen {
 		available := inserted.until(c.Return)
-		if o.anyOrder {
+		if o.AnyOrder {
 			available = inserted.before(history.Never)
 		}
 		gone := len(removals)
@@ -89,8 +92,8 @@ func (o *object) oldCopies(seen []call, inserted tally) []call {
 			old = append(old, c)
 		}
 	}
-	if o.model.Shape() == model.Queue { // the old copies leave first
-		copy(old, removals)
+	if o.model.Shape() != model.Stack { // the old copies leave first, or may as well
+		copy(old, inTurn(removals))
 	}
 	return old
 }
@@ -99,7 +102,7 @@ func (o *object) oldCopies(seen []call, inserted tally) []call {
 // empty before, or new elements cover the old ones of a stack. That saves a check, which
 // is slow if a value is then inserted twice.
 func (o *object) reachable(old []call) []call {
-	if o.anyOrder {
+	if o.AnyOrder {
 		return old
 	}
 	var empty, inserted, removed []event
@@ -114,28 +117,35 @@ func (o *object) reachable(old []call) []call {
 		}
 	}
 	emptied, pushed, popped := newTally(empty), newTally(inserted), newTally(removed)
-	return slices.DeleteFunc(old, func(c call) bool {
+	isReachable := func(c call) bool {
 		othersPopped := popped.until(c.Return)
 		if c.removes() {
 			othersPopped--
 		}
 		isCovered := o.model.Shape() == model.Stack && pushed.before(c.Call) > othersPopped
-		return isCovered || emptied.before(c.Call) > 0
-	})
-}
-
-// reusesValues reports whether a value is inserted only after it was seen in the queue.
-func (o *object) reusesValues(old []call) bool {
-	firstInsertion := map[history.Value]int64{}
-	for _, c := range slices.Backward(o.calls) {
-		if c.action.Op == model.Insert {
-			firstInsertion[c.action.A] = c.Call
+		return !isCovered && emptied.before(c.Call) == 0
+	}
+	callsOf := byValue(o.calls)
+	var kept []call
+	for _, c := range old {
+		if isReachable(c) {
+			kept = append(kept, c)
+			continue
+		}
+		if o.model.Shape() != model.Stack {
+			continue
+		}
+		// An earlier pop beside a push may have taken the old copy, and left the new one to c.
+		same := callsOf[c.action.A]
+		at := slices.IndexFunc(same, func(other call) bool {
+			mayHaveSeen := other.removes() && isReachable(other) && overlapsOthers([]call{other}, same)
+			return mayHaveSeen && !slices.Contains(old, other) && !slices.Contains(kept, other)
+		})
+		if at >= 0 {
+			kept = append(kept, same[at])
 		}
 	}
-	return slices.ContainsFunc(old, func(c call) bool {
-		at, isInserted := firstInsertion[c.action.A]
-		return isInserted && c.Return < at
-	})
+	return kept
 }
 
 // insertions returns the prologue that inserts what some calls saw. The insertions
@@ -173,7 +183,7 @@ func (o *object) members() []Prologue {
 	elements, members := o.firstOfMembers()
 	for i, v := range elements {
 		m := members[v]
-		if !m.present || m.absent && !m.removed || m.added && o.anyOrder {
+		if !m.present || m.absent && !m.removed || m.added && o.AnyOrder {
 			continue
 		}
 		values = append(values, v)
@@ -225,7 +235,7 @@ func (o *object) firstOfMembers() (elements []history.Value, members map[history
 // observe adds a call to m. Its result is whether the element was found, or whether
 // an addition or removal changed the set. It is nil if the call does not tell.
 func (o *object) observe(m *member, c call, result history.Value) {
-	if m.settled < c.Call && !o.anyOrder {
+	if m.settled < c.Call && !o.AnyOrder {
 		return
 	}
 	if c.Status == history.OK {
@@ -254,10 +264,10 @@ func (o *object) prefixes() []Prologue {
 		if c.action.Op != model.Append {
 			continue
 		}
-		if c.Call <= first.Return || o.anyOrder {
+		if c.Call <= first.Return || o.AnyOrder {
 			mayHave[c.action.A]++
 		}
-		if c.Return < first.Call && !o.anyOrder {
+		if c.Return < first.Call && !o.AnyOrder {
 			mustHave++
 		}
 	}

@@ -4,11 +4,7 @@
 // A state is given as the operations that create it, which a check puts before the
 // history. So every engine and certificate works as for a new object.
 //
-// For registers, keys, counters, locks, sets and lists, some prologue explains the
-// history if any initial state does, but a counter is negative only on evidence.
-// That would excuse nearly every violation of a queue, which might have held all
-// values that were ever removed. So a queue or stack starts only with elements that
-// the history cannot account for: see elements.
+// Some prologue explains the history if any initial state does, but see [Rules].
 package prologue
 
 import (
@@ -26,8 +22,21 @@ import (
 type Prologue struct {
 	// Text is a clause such as `key "x" starts as 5`.
 	Text string
+	// Repeats is true if a queue or stack starts with a value that the history inserts.
+	Repeats bool
 	// ops have times that only order them among themselves.
 	ops []history.Operation
+	// seesOld has the operations whose result Prepend marks as old: see withMarks.
+	seesOld map[history.Operation]bool
+}
+
+// Rules limit the initial states.
+type Rules struct {
+	// AnyOrder is true if operations need not obey real time. A prologue then stores no
+	// value that the history stores too, since that would excuse most stale reads.
+	AnyOrder bool
+	// Distinct is true if a queue or stack held no value that the history inserts.
+	Distinct bool
 }
 
 // limit is the greatest number of prologues of one object. Each costs a check.
@@ -44,8 +53,7 @@ type object struct {
 	calls []call
 	// failed are the operations that are recorded as having had no effect.
 	failed []*history.Operation
-	// anyOrder is true if operations need not obey real time.
-	anyOrder bool
+	Rules
 }
 
 type call struct {
@@ -68,19 +76,16 @@ func Exists(name string) bool { return finders[name] != nil }
 // Of returns the prologues that might explain more than the initial state of the
 // built-in model m does. ops are the operations of one key. The result is incomplete
 // if there are too many prologues.
-//
-// With anyOrder, operations need not obey real time. A prologue then stores no value
-// that ops store too, since that would excuse most stale reads.
-func Of(m model.Model, ops []history.Operation, anyOrder bool) (_ []Prologue, isComplete bool) {
+func Of(m model.Model, ops []history.Operation, rules Rules) (_ []Prologue, isComplete bool) {
 	if len(ops) == 0 || !Exists(m.Name()) {
 		return nil, true
 	}
-	all := finders[m.Name()](newObject(m, ops, anyOrder))
+	all := finders[m.Name()](newObject(m, ops, rules))
 	return all[:min(len(all), limit)], len(all) <= limit
 }
 
-func newObject(m model.Model, ops []history.Operation, anyOrder bool) *object {
-	o := &object{model: model.OfKey(m, ops[0].Key), key: ops[0].Key, anyOrder: anyOrder}
+func newObject(m model.Model, ops []history.Operation, rules Rules) *object {
+	o := &object{model: model.OfKey(m, ops[0].Key), key: ops[0].Key, Rules: rules}
 	for i := range ops {
 		// The check reports errors.
 		if action, err := model.Decode(m, &ops[i]); err == nil && action.Op != model.Skip {
@@ -134,6 +139,9 @@ func Prepend(h *history.History, prologues ...Prologue) *history.History {
 	assignProcesses(ops, h)
 	longer := *h
 	longer.Operations = slices.Concat(ops, h.Operations)
+	for _, p := range prologues {
+		p.markResults(longer.Operations[len(ops):])
+	}
 	return &longer
 }
 
@@ -164,7 +172,7 @@ func (o *object) early(settles func(call) bool) []call {
 		if settled < c.Call {
 			return o.calls[:i]
 		}
-		if c.Status == history.OK && !o.anyOrder && settles(c) {
+		if c.Status == history.OK && !o.AnyOrder && settles(c) {
 			settled = min(settled, c.Return)
 		}
 	}

@@ -38,7 +38,7 @@ func (o *object) values() []Prologue {
 				expected = append(expected, a.Value)
 			case a.Kind == initial.Changes:
 				appended = append(appended, a.Value)
-			case a.Kind == initial.Writes && o.anyOrder: // see Of
+			case a.Kind == initial.Writes && o.AnyOrder: // see Rules
 				tried[a.Value] = true
 			}
 		}
@@ -109,7 +109,7 @@ func (o *object) foundInRegisters() (names []history.Value, found map[history.Va
 	settled := map[history.Value]int64{}
 	accesses := o.model.(model.Transactor).Accesses
 	var written map[history.Entry]bool
-	if o.anyOrder { // see Of
+	if o.AnyOrder { // see Rules
 		written = o.writtenToRegisters()
 	}
 	for _, c := range o.calls {
@@ -119,7 +119,7 @@ func (o *object) foundInRegisters() (names []history.Value, found map[history.Va
 		reads, writes := accesses(c.action)
 		for _, e := range reads {
 			end, isSettled := settled[e.Key]
-			isLate := isSettled && end < c.Call && !o.anyOrder
+			isLate := isSettled && end < c.Call && !o.AnyOrder
 			if isLate || written[e] || slices.Contains(found[e.Key], e.Value) {
 				continue
 			}
@@ -146,7 +146,7 @@ func Blind(m model.Model, ops []history.Operation) []history.Operation {
 	if m.Name() != "multi-register" {
 		return nil
 	}
-	o := newObject(m, ops, false)
+	o := newObject(m, ops, Rules{})
 	transactor := o.model.(model.Transactor)
 	written, doubtful := o.writtenToRegisters(), map[history.Entry]bool{}
 	names, found := o.foundInRegisters()
@@ -203,11 +203,6 @@ func (o *object) sums() []Prologue {
 	if !isFound {
 		return nil
 	}
-	// A counter that only grows has not been negative, unless a result says so. A read
-	// that is too low has then missed an addition.
-	if !slices.ContainsFunc(o.calls, isNegative) {
-		least = max(least, 0)
-	}
 	var all []Prologue
 	for start := least; start <= most && len(all) <= limit; start++ {
 		if start != current {
@@ -215,13 +210,6 @@ func (o *object) sums() []Prologue {
 		}
 	}
 	return all
-}
-
-// isNegative reports whether a call on a counter has a negative amount or result.
-func isNegative(c call) bool {
-	n, _ := c.action.A.Int()
-	found, _ := c.action.B.Int()
-	return n < 0 || found < 0
 }
 
 // startsOfCounter returns the bounds that the results put on the initial value. If
