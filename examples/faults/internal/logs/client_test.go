@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 )
@@ -64,6 +65,8 @@ type client struct {
 	random *rand.Rand
 	values int
 	txn    int
+	// popped is the result of the last pop.
+	popped any
 }
 
 // do logs a request, which gets the key with its prefix.
@@ -116,6 +119,7 @@ func (c *client) push(key, value string) {
 
 func (c *client) pop(key string) (found bool) {
 	value, ok := c.do("pop", key, nil, c.store.pop)
+	c.popped = value
 	return ok && value != nil
 }
 
@@ -173,6 +177,26 @@ func (t *transaction) read(accounts ...string) {
 
 func (t *transaction) write(account string, balance int) {
 	t.step("update", account, balance, func(key string) (any, error) { return nil, t.store.write(key, strconv.Itoa(balance)) })
+}
+
+// list reads a list, which the store has as words in one value.
+func (t *transaction) list(key string) {
+	t.step("select", key, nil, func(key string) (any, error) {
+		value, err := t.store.read(key)
+		text, _ := value.(string)
+		return strings.Fields(text), err
+	})
+}
+
+func (t *transaction) append(key, element string) {
+	t.step("append", key, element, func(key string) (any, error) {
+		value, err := t.store.read(key)
+		if err != nil {
+			return nil, err
+		}
+		text, _ := value.(string)
+		return nil, t.store.write(key, text+" "+element)
+	})
 }
 
 // transfer moves money between two accounts that t has read, and ends t.

@@ -22,25 +22,37 @@ type layout struct {
 	meanings map[string]string
 	// onlyTotals is true if the log shows no more than the bank's total.
 	onlyTotals bool
+	// flags are in every command of the script's author.
+	flags []string
+	// onlyHealthy is true if the check of those flags may allow what a replica does.
+	onlyHealthy bool
 }
 
 var (
 	table   = layout{name: "table", write: writeTable, meanings: map[string]string{"separator": ";"}}
 	logged  = layout{name: "slog", write: writeSlog, meanings: map[string]string{"time": "end"}}
 	command = layout{name: "commands", write: writeCommands}
+	events  = layout{name: "events", write: writeEvents}
+
+	stepLists = layout{name: "steps", write: writeSteps}
+
+	// The workload checks.
+	jepsenSet     = layout{name: "jepsen-set", write: writeEvents, flags: []string{"--model=jepsen-set"}}
+	jepsenQueue   = layout{name: "jepsen-queue", write: writeEvents, flags: []string{"--model=jepsen-queue"}, onlyHealthy: true}
+	jepsenCounter = layout{name: "jepsen-counter", write: writeAdds, flags: []string{"--model=jepsen-counter"}}
 
 	callLayouts = []layout{
 		table,
 		logged,
 		command,
-		{name: "events", write: writeEvents},
+		events,
 		{name: "workers", write: writeWorkers, meanings: map[string]string{"add-results": "unit"}},
 	}
 	bankLayouts = []layout{
 		table,
 		logged,
 		{name: "maps", write: writeMaps},
-		{name: "steps", write: writeSteps},
+		stepLists,
 		{name: "transfers", write: writeTransfers, meanings: map[string]string{"model": "bank"}, onlyTotals: true},
 	}
 )
@@ -147,11 +159,11 @@ func writeEvents(calls []call) map[string]string {
 		at   time.Time
 		line string
 	}
-	var events []event
+	var lines []event
 	for _, c := range calls {
 		add := func(at time.Time, kind, field string, value any) {
 			line := object{"time": at.UnixNano(), "event": kind, "client": c.client, "op": cmp.Or(textbookWords[c.op], c.op), "key": c.key, field: value}
-			events = append(events, event{at, jsonLine(line)})
+			lines = append(lines, event{at, jsonLine(line)})
 		}
 		if c.op == "incr" || c.op == "decr" {
 			c.result = nil
@@ -159,13 +171,29 @@ func writeEvents(calls []call) map[string]string {
 		add(c.start, "call", "value", c.arg)
 		add(c.end, "return", "result", c.result)
 	}
-	slices.SortStableFunc(events, func(a, b event) int { return a.at.Compare(b.at) })
+	slices.SortStableFunc(lines, func(a, b event) int { return a.at.Compare(b.at) })
 
 	var b strings.Builder
-	for _, e := range events {
+	for _, e := range lines {
 		b.WriteString(e.line)
 	}
 	return map[string]string{"events.jsonl": b.String()}
+}
+
+// writeAdds is writeEvents for a counter that only grows, with the words of Jepsen.
+func writeAdds(calls []call) map[string]string {
+	calls = slices.Clone(calls)
+	for i := range calls {
+		switch c := &calls[i]; {
+		case c.op == "incr":
+			c.op = "add"
+			c.arg = 1
+			c.result = nil
+		case c.result == nil: // the counter does not exist yet
+			c.result = 0
+		}
+	}
+	return writeEvents(calls)
 }
 
 // writeWorkers writes a file for each client, as a Python script does: with tabs,
@@ -204,7 +232,7 @@ type summary struct {
 	start, end    int64
 	committed     bool
 	reads, writes map[string]int
-	// steps has ["r", account, balance] and ["w", account, balance].
+	// steps has ["r", key, value], ["w", key, value] and ["append", key, element].
 	steps [][]any
 }
 
@@ -221,6 +249,8 @@ func summaries(calls []call) (ended []*summary) {
 		case c.op == "select":
 			s.reads[c.key], _ = c.result.(int)
 			s.steps = append(s.steps, []any{"r", c.key, c.result})
+		case c.op == "append":
+			s.steps = append(s.steps, []any{"append", c.key, c.arg})
 		case c.op == "update":
 			s.writes[c.key], _ = c.arg.(int)
 			s.steps = append(s.steps, []any{"w", c.key, c.arg})

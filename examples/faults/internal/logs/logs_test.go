@@ -173,7 +173,7 @@ type expectation struct {
 func (s *suite) checkLayouts(t *testing.T, r *run, want expectation) {
 	require.NoError(t, r.log.err)
 	for _, l := range r.workload.layouts {
-		if l.onlyTotals && want.keepsTotal {
+		if l.onlyTotals && want.keepsTotal || l.onlyHealthy && want.code != valid {
 			continue
 		}
 		t.Run(l.name, func(t *testing.T) {

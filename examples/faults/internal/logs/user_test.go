@@ -39,6 +39,7 @@ var commonMeanings = map[string]string{
 type user struct {
 	dir      string
 	files    []string
+	flags    []string
 	meanings map[string]string
 	// init is the value of --init that is true, or "" if the user knows none.
 	init string
@@ -47,17 +48,19 @@ type user struct {
 }
 
 func newUser(t *testing.T, w *workload, from start, l layout, calls []call) *user {
-	u := &user{dir: t.ArtifactDir(), meanings: maps.Clone(commonMeanings)}
+	u := &user{dir: t.ArtifactDir(), flags: l.flags, meanings: maps.Clone(commonMeanings)}
 	u.meanings["model"] = w.model
 	maps.Copy(u.meanings, l.meanings)
-	switch from {
-	case empty:
-		u.meanings["initial"] = "default"
-	case seeded:
+	switch {
+	case from == empty:
+		u.meanings["initial"] = "empty"
+	case w.hasUniqueValues:
+		u.meanings["initial"] = "distinct"
+	default:
 		u.meanings["initial"] = "inferred"
+	}
+	if from == seeded {
 		u.init = w.seeded
-	case rerun:
-		u.meanings["initial"] = "inferred"
 	}
 
 	files := l.write(calls)
@@ -74,7 +77,7 @@ const timeout = "1m"
 
 // check runs the command on the log.
 func (u *user) check(t *testing.T, flags []string) (code int, output string) {
-	args := slices.Concat([]string{"history", "check", "--page", "none", "--timeout", timeout}, flags, u.files)
+	args := slices.Concat([]string{"history", "check", "--page", "none", "--timeout", timeout}, u.flags, flags, u.files)
 	run := exec.CommandContext(t.Context(), *tenet, args...)
 	run.Dir = u.dir
 	text, err := run.CombinedOutput()
@@ -91,6 +94,10 @@ func (u *user) check(t *testing.T, flags []string) (code int, output string) {
 func (u *user) answers(t *testing.T, output string) (full, hasty []string, err error) {
 	question, draft, hasDraft := strings.Cut(output, "# Draft")
 	// A command line that is ready to run is easier than the draft below it.
+	if commands := offeredCommand.FindAllString(question, -1); commands != nil {
+		full, err = u.trueCommand(commands)
+		return full, nil, err
+	}
 	if !hasDraft || strings.Contains(question, "\n  tenet history check ") {
 		full, err = u.trueFlags(question)
 		return full, nil, err
@@ -117,8 +124,8 @@ func (u *user) answers(t *testing.T, output string) (full, hasty []string, err e
 var (
 	// openLine matches a line of a draft that is no comment and has a ? to replace.
 	openLine = regexp.MustCompile(`(?m)^("[^"]*"|[^#\s]\S*) += \?`)
-	// optionalLine matches the comments of a draft that ask about the store.
-	optionalLine = regexp.MustCompile(`(?m)^# (initial|model) = \S+`)
+	// optionalLine matches the comment of a draft that offers a model.
+	optionalLine = regexp.MustCompile(`(?m)^# (model) = \S+`)
 )
 
 // complete replaces each ? of a draft, and changes nothing else.
@@ -140,9 +147,31 @@ func (u *user) complete(draft string) (mapping string, err error) {
 
 var (
 	offeredFlag = regexp.MustCompile(`--(model|reading|init)[ =]('[^']*'|[^\s;)]*[^\s;),.])`)
+	// offeredCommand matches a line of a report that has a command for one answer.
+	offeredCommand = regexp.MustCompile(`(?m)^  (run|or) +tenet history check .*$`)
 	// remark matches the lines of a report that ask nothing, but may name flags.
 	remark = regexp.MustCompile(`(?m)^  (assumes|input|initial|checked) .*$`)
 )
+
+// trueCommand returns the new flags of the last command that has only true ones. An
+// earlier one may be true too, but says less.
+func (u *user) trueCommand(commands []string) ([]string, error) {
+	for _, line := range slices.Backward(commands) {
+		var flags []string
+		isTrue := true
+		for _, match := range offeredFlag.FindAllStringSubmatch(line, -1) {
+			name, value := match[1], strings.Trim(match[2], "'")
+			if flag := "--" + name + "=" + value; !slices.Contains(u.flags, flag) {
+				flags = append(flags, flag)
+				isTrue = isTrue && u.isTrue(name, value)
+			}
+		}
+		if isTrue {
+			return flags, nil
+		}
+	}
+	return nil, errors.New("the question offers no command that is true")
+}
 
 // trueFlags returns those flags of a question that are true.
 func (u *user) trueFlags(question string) (flags []string, err error) {
@@ -159,6 +188,10 @@ func (u *user) trueFlags(question string) (flags []string, err error) {
 	return flags, nil
 }
 
+// implied has an answer about the initial state that follows from another. A missing key
+// reads as nil in all these logs.
+var implied = map[string]string{"empty": "default", "distinct": "inferred"}
+
 func (u *user) isTrue(flag, value string) bool {
 	switch flag {
 	case "model":
@@ -166,10 +199,11 @@ func (u *user) isTrue(flag, value string) bool {
 	case "reading":
 		return !slices.ContainsFunc(strings.Split(value, ","), func(reading string) bool {
 			question, answer, _ := strings.Cut(reading, "=")
-			return answer != u.meanings[question]
+			truth := u.meanings[question]
+			return answer != truth && answer != implied[truth]
 		})
 	}
-	if u.meanings["initial"] == "default" {
+	if u.meanings["initial"] == "empty" {
 		return value == "nil" || value == "0" && u.meanings["model"] == "counter"
 	}
 	return value == u.init

@@ -27,10 +27,12 @@ type workload struct {
 	stale func(primary *client, freeze func() *client)
 	// writesToReplica is true if stale needs a replica that accepts writes.
 	writesToReplica bool
+	// hasUniqueValues is true if no run writes a value that another has written.
+	hasUniqueValues bool
 	layouts         []layout
 }
 
-var workloads = []*workload{&keys, &counter, &queue, &set, &lock, &bank}
+var workloads = []*workload{&keys, &counter, &deficit, &queue, &jobs, &set, &lock, &bank, &lists}
 
 // pause separates two calls by more than the resolution of the coarsest layout. A log
 // shows calls within one millisecond as concurrent.
@@ -91,18 +93,37 @@ var counter = workload{
 	},
 }
 
-var queue = workload{
-	name: "queue", model: "queue", layouts: callLayouts,
-	seed: func(c *client) {
-		c.push("jobs", "old1")
-		c.push("jobs", "old2")
+// deficit is a counter that starts below 0, although its log has no negative number.
+var deficit = workload{
+	name: "deficit", model: "counter", layouts: []layout{events, jepsenCounter},
+	seed: func(c *client) { c.increment("stock", -3) },
+	resume: func(c *client) {
+		for range 4 {
+			c.increment("stock", 1)
+		}
+		pause()
 	},
-	seeded: `["old1" "old2"]`,
 	step: func(c *client) {
 		if c.random.IntN(10) < 6 {
-			// A rerun has other IDs. With repeated values, the search for a queue is
-			// exponential, and a log of this size can be undecided.
-			c.push("jobs", fmt.Sprintf("job-%x", c.random.Uint64()))
+			c.increment("stock", 1)
+			return
+		}
+		c.count("stock")
+	},
+	stale: counter.stale,
+}
+
+// In queue, the elements that a fixture or an earlier run has left equal new ones.
+var queue = workload{
+	name: "queue", model: "queue", layouts: append([]layout{jepsenQueue}, callLayouts...),
+	seed: func(c *client) {
+		for _, value := range []string{"w1-1", "old", "w0-2"} {
+			c.push("jobs", value)
+		}
+	},
+	step: func(c *client) {
+		if c.random.IntN(10) < 6 {
+			c.push("jobs", c.fresh())
 			return
 		}
 		c.pop("jobs")
@@ -112,16 +133,43 @@ var queue = workload{
 		for found := true; found; {
 			found = primary.pop("jobs")
 		}
-		primary.push("jobs", "last")
-		replica := freeze()
-		primary.pop("jobs")
-		replica.pop("jobs")
+		pause()
+		deliverTwice(primary, freeze)
 	},
 	writesToReplica: true,
 }
 
+// jobs is a queue of unique IDs, which is seldom empty.
+var jobs = workload{
+	name: "jobs", model: "queue", layouts: []layout{table, events}, hasUniqueValues: true,
+	seed: func(c *client) {
+		c.push("jobs", "old1")
+		c.push("jobs", "old2")
+	},
+	step: func(c *client) {
+		if c.random.IntN(10) < 6 {
+			c.push("jobs", fmt.Sprintf("job-%x", c.random.Uint64()))
+			return
+		}
+		c.pop("jobs")
+	},
+	stale:           deliverTwice,
+	writesToReplica: true,
+}
+
+func deliverTwice(primary *client, freeze func() *client) {
+	primary.push("jobs", "last")
+	replica := freeze()
+	// Whatever the queue held, both pop the new element in the end.
+	for _, c := range []*client{primary, replica} {
+		for c.popped = nil; c.popped != "last" && c.pop("jobs"); {
+			pause()
+		}
+	}
+}
+
 var set = workload{
-	name: "set", model: "set", layouts: callLayouts,
+	name: "set", model: "set", layouts: append([]layout{jepsenSet}, callLayouts...),
 	seed: func(c *client) {
 		c.add("tags", "old")
 		c.add("tags", "tag0")
@@ -134,6 +182,7 @@ var set = workload{
 		}
 		c.members("tags")
 	},
+	finish: func(c *client) { c.members("tags") },
 	stale: func(primary *client, freeze func() *client) {
 		replica := freeze()
 		primary.add("tags", "last")
@@ -194,6 +243,48 @@ var bank = workload{
 		// PostgreSQL's standby refuses serializable transactions.
 		replica.begin(readCommitted, accounts...).end()
 	},
+}
+
+var topics = []string{"news", "sport", "weather"}
+
+// In lists, transactions append to lists whose old elements equal new ones.
+var lists = workload{
+	name: "lists", model: "list-append", layouts: []layout{stepLists},
+	seed: func(c *client) {
+		for _, topic := range topics {
+			c.put(topic, " old w0-1 w1-1 w2-2")
+		}
+	},
+	step: func(c *client) {
+		order := c.random.Perm(len(topics))
+		appendTo(c, topics[order[0]], topics[order[1]])
+	},
+	finish: func(c *client) { readLists(c, serializable) },
+	stale: func(primary *client, freeze func() *client) {
+		replica := freeze()
+		pause()
+		appendTo(primary, topics[0], topics[1])
+		pause()
+		readLists(primary, serializable)
+		pause()
+		readLists(replica, readCommitted)
+	},
+}
+
+// appendTo appends to a list, in a transaction that also reads another.
+func appendTo(c *client, topic, other string) {
+	t := c.begin(serializable)
+	t.list(other)
+	t.append(topic, c.fresh())
+	t.end()
+}
+
+func readLists(c *client, level isolation) {
+	t := c.begin(level)
+	for _, topic := range topics {
+		t.list(topic)
+	}
+	t.end()
 }
 
 // reserve is the balance that the random transfers leave in an account.
