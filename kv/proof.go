@@ -11,10 +11,11 @@ import (
 
 // This is the proof that the revisions of a State only rise, that a transaction
 // applies one whole branch at one revision, and that the end of a lease deletes
-// exactly its keys. This file has those claims, proof_leases.go says how long a
-// lease lasts, and proof_decisions.go in what replicas agree. proof_storage.go has
-// the contract of the storage, proof_assumed.go the other assumed contracts, and
-// proof_steps.go what the verifier needs to show the claims.
+// exactly its keys. This file has those claims. proof_leases.go says how long a
+// lease lasts, proof_decisions.go what the other commands do, and
+// proof_reference.go why replicas agree. proof_storage.go has the contract of the
+// storage, and proof_assumed.go the other assumed contracts. proof_steps.go and
+// proof_reference_steps.go have what the verifier needs to show the claims.
 // docs/check/code-proofs.md explains the method.
 
 // watcher is the ghost state. It follows one key, one lease, and the condition
@@ -33,6 +34,21 @@ type watcher struct {
 	isListed bool
 	promised promise
 
+	reference
+	// expected is what the reference has made of the log so far.
+	expected replica
+	// tree stands for the writes to the state's own index of leases.
+	tree handle
+	// running is the list that the current transaction executes, and text is what
+	// the encoders have made of State.out.
+	running list
+	text    string
+	// restoredAt is the time of the last Renumber, and restoredMicros its UnixMicro.
+	restoredAt     time.Time
+	restoredMicros int64
+	// offsets has what Position returns for the last compaction. Replicas differ in it.
+	offsets proof.Map[uint64, uint64]
+
 	// executed is what the current transaction executes. flattened is what a
 	// branch with nested transactions amounts to.
 	executed, flattened branch
@@ -40,34 +56,34 @@ type watcher struct {
 	written head
 
 	// These arbitrary functions give the meaning of encoded commands and
-	// responses, and the order of strings, which the verifier does not know.
+	// responses for what is watched.
 	commands proof.Map[string, meaning]
 	answers  proof.Map[string, head]
 	contains proof.Map[Span, bool] // the watched key is in a span with an End
-	precedes proof.Map[texts, bool]
 }
 
 // meaning is what a command means for the watched key, lease and condition.
 type meaning struct {
-	isValid bool
 	request
+	// isWatched is set for a Grant, Renew or Revoke of the watched lease.
+	isWatched bool
 
-	conditions      int
 	condition       Condition
 	then, otherwise branch
 }
 
 // request is a command without the contents of its transaction.
 type request struct {
-	kind byte
-	seen uint64
-	user string
-	// isWatched is set for a Grant, Renew or Revoke of the watched lease.
-	isWatched bool
+	isValid bool
+	kind    byte
+	seen    uint64
+	user    string
 
-	ttl      uint64 // of a Grant
-	revision uint64 // of a Compact
-	limits   Limits // of a Resize
+	conditions int    // of a transaction
+	lease      uint64 // of a Grant, Renew or Revoke
+	ttl        uint64 // of a Grant
+	revision   uint64 // of a Compact
+	limits     Limits // of a Resize
 }
 
 // branch is what a list of operations does to the watched key.
@@ -101,6 +117,10 @@ func stateStarts(storage Storage, limits Limits, w *watcher) *State {
 	w.stored = contents{last: Pair{Key: w.key}}
 	w.isListed = false
 	w.promised = promise{}
+	w.tree = 0
+	w.expected = replica{tick: 1, revision: 1, limits: limits}
+	// The empty cache is the tally of revision 0.
+	unfold(w.again.tally, w.tally, startTally(0, 0))
 	return newState(storage, limits)
 }
 
@@ -139,6 +159,10 @@ func stateApplies(s *State, index uint64, command string, w *watcher) string {
 	isDecided(before, m, step{state: w.sharedOf(s), outcome: a.outcome, ends: ended})
 	hasDecidedCompaction(s, m, compacted, a.outcome)
 
+	want := w.apply(w.expected, command)
+	w.expected = want.replica
+	proof.Assert("the log alone decides each response", result == want.text)
+
 	if old.last.Lease != 0 && old.last.Lease != w.lease {
 		return result // the watcher of the key's own lease has the other claims
 	}
@@ -159,6 +183,7 @@ func (w *watcher) hasRisen(s *State, revision, compacted uint64) {
 	proof.Assert("the revision and the compaction never go back", s.revision >= revision && s.compacted >= compacted)
 	want := kvsnapshot.Header{Tick: s.tick, Revision: s.revision, Compacted: s.compacted, Total: s.limits.Total, History: s.limits.History, Origin: s.origin}
 	proof.Assert("the storage has saved the counters and the settings", w.stored.saved == want)
+	proof.Assert("the storage has saved the sizes", w.stored.savedUsage == Limits{Total: s.size, History: s.recent})
 }
 
 // afterEnds returns what the ended leases leave of a version of the key. Its
@@ -249,12 +274,12 @@ func (w *watcher) isIn(span Span) bool {
 }
 
 // meets reports whether a version of the key meets a condition.
-func (w *watcher) meets(c Condition, p Pair) bool {
+func (f *reference) meets(c Condition, p Pair) bool {
 	if p.Version == 0 {
 		p = Pair{}
 	}
 	if c.Target == Value {
-		return p.Version != 0 && relates(c.Relation, w.precedes(texts{p.Value, c.Text}), p.Value == c.Text)
+		return p.Version != 0 && relates(c.Relation, f.precedes(texts{p.Value, c.Text}), p.Value == c.Text)
 	}
 	number := c.Number // the decoder rejects any other target
 	switch c.Target {
@@ -288,9 +313,11 @@ func stateRenumbers(s *State, origin string, now time.Time, w *watcher) {
 	old, revision, compacted := w.stored, s.revision, s.compacted
 	isNew := origin != "" && origin != s.origin
 	leases, tick := s.leases, s.tick
+	w.restoredAt = now
 
 	s.Renumber(origin, now)
 
+	w.expected = w.renumber(w.expected, origin, w.restoredMicros)
 	proof.Assert("a restore keeps the tree of leases", s.leases == leases)
 	proof.Assert("a restore keeps the tick", s.tick == tick)
 	proof.Assert("a restore changes no key and no lease", w.stored.last == old.last && w.stored.lease == old.lease)
@@ -305,11 +332,14 @@ func stateRenumbers(s *State, origin string, now time.Time, w *watcher) {
 
 //proof:transition (*State).SetRules
 func stateSetsRules(s *State, r Rules, w *watcher) {
+	proof.Assume(fewRevisions, s.revision < maxRevision)
 	old, revision, compacted := w.stored, s.revision, s.compacted
 	want := w.sharedOf(s)
 	want.rules = r
 	s.SetRules(r)
 	proof.Assert("new rules change no tick and no other setting", w.sharedOf(s) == want)
+	w.expected = w.setRules(w.expected, r)
+	old.tallied = w.stored.tallied // it only describes a cache
 	proof.Assert("new rules change no key and no revision", w.stored == old && s.revision == revision && s.compacted == compacted)
 }
 
@@ -355,6 +385,7 @@ func stateSetsRules(s *State, r Rules, w *watcher) {
 func invariant(s *State, w *watcher) {
 	w.isSealed(s)
 	w.keepsPromise(s)
+	proof.Assert("the log alone decides the state", w.replicaOf(s) == w.expected)
 }
 
 // isSealed also holds between the expiry of leases and a command's action.
@@ -379,6 +410,8 @@ func (w *watcher) isConsistent(s *State) {
 func (w *watcher) canCompact(s *State) {
 	w.hasStorage(s)
 	proof.Assert("no change and no compaction is from the future", w.stored.newest <= s.revision && s.compacted <= s.revision)
+	proof.Assert("the tree has had the writes of the storage", w.tree == w.stored.leases)
+	w.hasTally(s)
 }
 
 // hasStorage is the part of the invariant that a read needs.

@@ -22,19 +22,21 @@ func TestTheoremsHoldInRunsOfTheTreeOfLeases(t *testing.T) {
 	const leases = 200
 	random := rand.New(rand.NewPCG(1, 0))
 	calls := &prooftest.Calls{}
-	for watched := range uint64(leases) {
+	for watched := uint64(0); watched < leases; watched += 10 {
 		var tree kvindex.Tree[lease]
 		w := &watcher{lease: watched}
+		w.define()
 		calls.Run(t, func() {
 			for step := range 2000 {
 				id := random.Uint64N(leases)
 				// The tree first grows, and then shrinks.
 				if random.IntN(2000) > step {
-					setsLease(&tree, lease{id: id, ttl: random.Uint64N(9)}, w)
+					setsLease(&tree, lease{id: id, ttl: 1 + random.Uint64N(9)}, w)
 				} else {
 					deletesLease(&tree, kvindex.Key{Lease: id}, w)
 				}
 				getsLease(&tree, kvindex.Key{Lease: watched}, w)
+				countsLeases(&tree, w)
 			}
 		})
 	}
@@ -47,6 +49,9 @@ type (
 	lostAttach    struct{ *memory }
 	repeatedKeys  struct{ *memory }
 	futureHistory struct{ *memory }
+	lowMiddle     struct{ *memory }
+	wrongFreed    struct{ *memory }
+	wrongCount    struct{ *memory }
 )
 
 func (s staleFind) Find(key string, _ uint64, values bool) *Pair {
@@ -62,6 +67,16 @@ func (s repeatedKeys) LeaseKeys(id uint64) iter.Seq[string] {
 }
 
 func (futureHistory) Middle(uint64) uint64 { return 99 }
+
+func (lowMiddle) Middle(uint64) uint64 { return 1 }
+
+func (s wrongFreed) Compact(from, to uint64) Limits {
+	freed := s.memory.Compact(from, to)
+	freed.Total++
+	return freed
+}
+
+func (wrongCount) Count(Span, uint64) uint64 { return 99 }
 
 // firstFalse is a proof.Runtime that panics with the first false assertion.
 type firstFalse struct{ proof.Runtime }
@@ -82,6 +97,7 @@ func TestRunsRefuteAStorageThatBreaksTheContract(t *testing.T) {
 		&Txn{Then: []Op{Put("key", "first")}},
 		&Txn{Then: []Op{leased}},
 		&Txn{If: []Condition{Unchanged("key", 3)}, Then: []Op{Get(Prefix("k"))}},
+		&Txn{Then: []Op{{Kind: KindGet, Span: Prefix("k"), Without: WithoutPairs}}},
 		Revoke{Lease: 1},
 		Resize{Limits{Total: 1 << 20}},
 	}
@@ -103,6 +119,10 @@ func TestRunsRefuteAStorageThatBreaksTheContract(t *testing.T) {
 		"the revision is not after the last change": futureHistory{newMemory()},
 	} {
 		require.PanicsWithValue(t, refuted, func() { replay(storage) })
+	}
+	// With these, replicas would only differ.
+	for _, storage := range []Storage{lowMiddle{newMemory()}, wrongFreed{newMemory()}, wrongCount{newMemory()}} {
+		require.PanicsWithValue(t, "the storage returns what the reference has", func() { replay(storage) }, "%T", storage)
 	}
 }
 

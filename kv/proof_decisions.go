@@ -8,8 +8,7 @@ import (
 )
 
 // This file says exactly what a command does to the time, the leases and the
-// settings, and which outcome it has unless it is a transaction. replicasAgree
-// concludes that two replicas stay equal in these parts.
+// settings, and which outcome it has unless it is a transaction.
 
 // shared is the part of a state that the claims of this file are about.
 type shared struct {
@@ -110,26 +109,5 @@ func hasDecidedCompaction(s *State, m meaning, before uint64, outcome Outcome) {
 		proof.Assert("a Compact beyond the revision is Future", outcome == Future && s.compacted == before)
 	default:
 		proof.Assert("any other Compact is Done, at its revision", outcome == Done && s.compacted == m.revision)
-	}
-}
-
-// By induction over a log, replicas have the same time, leases and settings. The
-// lemma leaves out two decisions that depend on all keys, of which the proof
-// follows one: whether a Grant fits, and where a large expiry pauses.
-//
-//proof:lemma
-func replicasAgree(before shared, m meaning, one, other step) {
-	proof.Given(func() {
-		proof.Assert(fewTicks, before.tick < maxTick)
-		isDecided(before, m, one)
-		isDecided(before, m, other)
-	})
-	differInRoom := m.kind == kindGrant && (one.outcome == Full) != (other.outcome == Full)
-	if differInRoom || isPaused(before, m, one) || isPaused(before, m, other) {
-		return
-	}
-	proof.Assert("two replicas have the same time, leases and settings", one.state == other.state)
-	if m.isWatched || !m.isValid || m.kind == kindPass || m.kind == kindResize {
-		proof.Assert("two replicas have the same outcome", one.outcome == other.outcome)
 	}
 }

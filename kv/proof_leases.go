@@ -114,7 +114,7 @@ func restoresCounters(h kvsnapshot.Header) {
 func restoresLease(r *restorer, l kvsnapshot.Lease, w *watcher) {
 	proof.Assert("`restorer.Lease` gets a lease with a TTL, and a state with a storage", r != nil && l.TTL != 0)
 	w.hasStorage(r.s)
-	proof.Modifies(&r.s.size, &w.stored.lease, &w.listed, &w.isListed)
+	proof.Modifies(&r.s.size, &w.stored.lease, &w.stored.leases, &w.tree, &w.listed, &w.isListed)
 	err := r.Lease(l)
 	if l.ID == w.lease {
 		isRestored := w.stored.lease == l && w.isListed && w.listed == w.storedLease()

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/kvindex"
 	"github.com/tenet-go/tenet/internal/proof"
 )
 
@@ -30,8 +31,9 @@ func NewProofRun(storage Storage, plain *State, key string, lease uint64) *Proof
 	w.commands = w.meaningOf
 	w.answers = decodeHead
 	w.contains = func(span Span) bool { return span.Contains(key) }
-	w.precedes = func(t texts) bool { return t.first < t.second }
+	w.define()
 	r := &ProofRun{w: w, plain: plain}
+	w.offsets = func(compacted uint64) uint64 { return r.watched.storage.(*model).indexedStorage.Position(compacted) }
 	r.watched = stateStarts(&model{storage.(indexedStorage), w}, DefaultLimits, w)
 	r.checkInvariant()
 	return r
@@ -40,8 +42,11 @@ func NewProofRun(storage Storage, plain *State, key string, lease uint64) *Proof
 func (r *ProofRun) checkInvariant() {
 	// In the proof, the contracts of the tree's methods do this.
 	r.w.listed, r.w.isListed = r.watched.lease(r.w.lease)
+	r.w.tree = r.w.stored.leases
 	invariant(r.watched, r.w)
 	findsLease(r.watched, r.w)
+	getsLease(&r.watched.leases, kvindex.Key{Lease: r.w.lease}, r.w)
+	countsLeases(&r.watched.leases, r.w)
 }
 
 // Apply applies a command, and follows its condition at a position.
@@ -63,16 +68,21 @@ func (r *ProofRun) decode(command string) {
 		return
 	}
 	r.w.isTxn(m, r.plain)
+	r.w.isDecoded(command, r.plain)
 	// Conditions are tested after the expiry. Apply then finds the tick ended.
 	r.plain.pass(c.Seen)
-	_, ops := r.plain.choose(&r.plain.txn)
+	outcome, ops := r.plain.choose(&r.plain.txn)
+	changes := r.w.pass(r.w.expected, c.Seen).changes
+	r.w.areDecoded(r.w.choose(command, outcome == Done, changes), ops)
 	r.w.flattened = r.w.summarize(ops)
 	r.w.isList(r.w.flattened, ops)
 }
 
 // Renumber renumbers the state.
 func (r *ProofRun) Renumber(origin string, now time.Time) {
+	r.w.restoredMicros = now.UnixMicro()
 	stateRenumbers(r.watched, origin, now, r.w)
+	readsTime(now, r.w)
 	r.checkInvariant()
 	r.plain.Renumber(origin, now)
 }
@@ -99,6 +109,7 @@ func (r *ProofRun) Restore() error {
 		return err
 	}
 	r.watched.storage = &model{r.watched.storage.(indexedStorage), r.w}
+	r.w.stored.tallied = r.watched.lastTally.revision // a snapshot has no cache
 	r.checkInvariant()
 	return nil
 }
@@ -108,9 +119,9 @@ func (w *watcher) meaningOf(command string) meaning {
 	if err != nil {
 		return meaning{}
 	}
-	m := meaning{isValid: true, request: w.requestOf(c)}
+	m := meaning{request: w.requests(command)}
+	m.isWatched = m.names(w.lease)
 	if t, ok := c.Do.(*Txn); ok {
-		m.conditions = len(t.If)
 		m.condition = w.conditionOf(t.If)
 		m.then = w.summarize(t.Then)
 		m.otherwise = w.summarize(t.Else)

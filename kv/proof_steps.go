@@ -17,18 +17,19 @@ import (
 func (w *watcher) mayWrite(s *State) {
 	proof.ModifiesAll([]string(nil))
 	proof.Modifies(&s.size, &s.recent, &s.versions, &s.touched)
-	proof.Modifies(&w.stored.last, &w.stored.attachedTo, &w.stored.newest, &w.stored.edited)
+	proof.Modifies(&w.stored.last, &w.stored.attachedTo, &w.stored.newest, &w.stored.edited, &w.stored.changes)
 }
 
 // mayEndLeases lists what the end of a lease may modify.
 func (w *watcher) mayEndLeases(s *State) {
 	w.mayWrite(s)
 	proof.Modifies(&s.revision, &w.stored.sealed, &w.stored.lease, &w.stored.ends, &w.isListed, &w.keyAt)
+	proof.Modifies(&w.stored.leases, &w.tree)
 }
 
 // mayCompact lists what a compaction may modify.
 func (w *watcher) mayCompact(s *State) {
-	proof.Modifies(&s.size, &s.recent, &s.versions, &s.lastTally, &s.compacted, &w.stored.compacted)
+	proof.Modifies(&s.size, &s.recent, &s.versions, &s.lastTally, &s.compacted, &w.stored.compacted, &w.stored.tallied)
 }
 
 // Leases.
@@ -41,6 +42,7 @@ func removesLease(s *State, l lease, w *watcher) {
 	w.stored.ends.areFew()
 	w.mayEndLeases(s)
 	old, revision := w.stored, s.revision
+	start := w.replicaOf(s)
 
 	keys := s.removeLease(l)
 
@@ -59,6 +61,8 @@ func removesLease(s *State, l lease, w *watcher) {
 	} else {
 		proof.Assert("no other lease ends", isSameLease(c.lease, old.lease) && c.ends.isWatched == old.ends.isWatched && c.ends.revision == old.ends.revision)
 	}
+	want := unfold(w.again.endLease, w.endLease, ending{start, l})
+	proof.Assert("a lease ends as in the reference", expiry{w.replicaOf(s), keys} == want)
 }
 
 func (e ends) areFew() {
@@ -87,6 +91,7 @@ func leaseKeysSoFar(s *State, old contents, revision uint64, keys, done int, w *
 //nolint:unparam // it takes proof.Modifies for a panic
 func passes(s *State, seen uint64, w *watcher) {
 	invariant(s, w)
+	start := w.replicaOf(s)
 	proof.Assert("the command begins", s.revision < maxRevision && s.tick < maxTick && w.stored.ends == ends{})
 	w.mayEndLeases(s)
 	proof.Modifies(&s.tick)
@@ -104,6 +109,7 @@ func passes(s *State, seen uint64, w *watcher) {
 	default:
 		proof.Assert("the next tick begins when all due leases have expired", s.tick == tick+1 && !isDue(w.stored.lease, tick))
 	}
+	proof.Assert("a tick ends as in the reference", w.replicaOf(s) == w.pass(start, seen))
 }
 
 //proof:loop (*State).pass 1
@@ -150,14 +156,16 @@ func hasPassed(c Cursor, p *Pair) bool {
 
 //proof:contract (*State).transact
 //nolint:unparam // it takes proof.Modifies for a panic
-func transacts(s *State, user string, size int, m meaning, w *watcher) {
+func transacts(s *State, user string, size int, command string, m meaning, w *watcher) {
 	w.isSealed(s)
 	w.isTxn(m, s)
+	w.isDecoded(command, s)
+	start := w.replicaOf(s)
 	proof.Assert("there is a next revision", s.revision <= 2*maxRevision)
 	w.mayRun(s)
 	w.mayCompact(s)
 	proof.ModifiesAll([]Op(nil), []Condition(nil))
-	proof.Modifies(&s.revision, &w.executed, &w.flattened, &w.written)
+	proof.Modifies(&s.revision, &w.executed, &w.flattened, &w.written, &w.running)
 	old, revision, compacted := w.stored.last, s.revision, s.compacted
 
 	result := s.transact(user, size)
@@ -169,13 +177,16 @@ func transacts(s *State, user string, size int, m meaning, w *watcher) {
 	proof.Assert("a transaction writes in a new revision", w.stored.last == old || s.revision > revision)
 	proof.Assert("the response has the tick and the revision", a.tick == s.tick && a.revision == s.revision)
 	proof.Assert("a compaction goes forward", s.compacted >= compacted)
+	want := unfold(w.again.transact, w.transact, transaction{start, command, user})
+	proof.Assert("a transaction ends as in the reference", output{w.replicaOf(s), result} == want)
 }
 
 //proof:around (*State).choose
-func chooses(s *State, t *Txn, m meaning, w *watcher) {
+func chooses(s *State, t *Txn, command string, m meaning, w *watcher) {
 	outcome, ops := s.choose(t)
 	w.executed = w.branchOf(m, outcome)
 	w.isList(w.executed, ops)
+	w.running = w.choose(command, outcome == Done, w.stored.changes)
 }
 
 //proof:loop (*State).transact 1
@@ -189,10 +200,12 @@ func operationsSoFar(s *State, old Pair, done int, w *watcher) {
 }
 
 //proof:contract (*State).hold
-func testsConditions(s *State, all []Condition, w *watcher) {
+func testsConditions(s *State, all []Condition, command string, w *watcher) {
 	w.hasStorage(s)
+	w.areConditions(command, all)
 	hold := s.hold(all)
 	w.hasChosen(len(all), w.conditionOf(all), w.stored.last, hold)
+	proof.Assert("the branch is that of the reference", hold == w.again.hold(clauseTest{clause{command: command}, w.stored.changes}))
 }
 
 //proof:loop (*State).hold 1
@@ -211,17 +224,28 @@ func testedSoFar(c Cursor, p *Pair, all []Condition, i int, w *watcher) {
 //nolint:unparam // it takes proof.Modifies for a panic
 func prepares(s *State, ops []Op, user string, w *watcher) {
 	w.isSealed(s)
+	proof.Assert("the revision does not wrap around", s.revision < latest)
 	var example Op
 	proof.ModifiesFields(&example.Value, &example.Lease)
 	w.mayCompact(s)
 	at, compacted := w.executed.at, s.compacted
 	proof.Assert("the watched operation is in the list", at == -1 || 0 <= at && at < len(ops) && w.isUnprepared(ops[at]))
+	w.areDecoded(w.running, ops)
+	start := w.replicaOf(s)
 
 	changes, refused := s.prepare(ops, user)
 
 	w.hasCompacted(s, compacted)
 	proof.Assert("a refusal is not taken for Else", refused != Otherwise)
 	proof.Assert("the watched operation is prepared", refused != Done || at == -1 || w.isPrepared(ops[at], changes))
+	want := unfold(w.again.prepare, w.prepare, transactionOf{start, w.running, user})
+	proof.Assert("a transaction is refused as in the reference", preparation{w.replicaOf(s), refused} == want)
+	if refused == Done {
+		w.areOperations(w.running, ops, len(ops), start.changes)
+		first := prepared{item{list: w.running}, start.changes}
+		proof.Assert("a transaction makes a revision exactly if it changes a key", changes == w.again.anyChanges(first))
+		proof.Assert("all reads are possible", w.again.checkReads(readCheck{first.item, s.compacted, s.revision}) == Done)
+	}
 }
 
 //proof:loop (*State).prepare 1
@@ -250,8 +274,10 @@ func (w *watcher) isPrepared(o Op, changes bool) bool {
 func findsAny(s *State, span Span, w *watcher) {
 	w.hasStorage(s)
 	exists := w.isIn(span) && w.stored.last.Version != 0
+	searched := selection{w.stored.changes, span, latest}
 	found := s.any(span)
 	proof.Assert("a span with a key is not empty", found || !exists)
+	proof.Assert("a span is empty as in the reference", found == (w.first(searched).Version != 0))
 }
 
 //proof:loop (*State).scan 1
@@ -262,14 +288,17 @@ func emptySoFar(c Cursor, p *Pair, exists bool) {
 //proof:contract (*State).answerFits
 func measuresAnswer(s *State, ops []Op, w *watcher) {
 	w.hasStorage(s)
-	s.answerFits(ops)
+	w.areOperations(w.running, ops, len(ops), w.stored.changes)
+	whole := estimate{at: prepared{item{list: w.running}, w.stored.changes}, compacted: s.compacted}
+	fits := s.answerFits(ops)
+	proof.Assert("a response is too large as in the reference", fits == w.again.answerFits(whole))
 }
 
 // mayRun lists what an operation may modify.
 func (w *watcher) mayRun(s *State) {
 	w.mayWrite(s)
 	proof.ModifiesAll([]byte(nil), []*Pair(nil))
-	proof.Modifies(&s.puts, &s.found, &s.out)
+	proof.Modifies(&s.puts, &s.found, &s.out, &w.text)
 }
 
 //proof:contract (*State).run
@@ -287,11 +316,22 @@ func runsOperation(s *State, o *Op, size int, w *watcher) {
 		proof.Assert("a write has a new revision", previous.ModRevision <= w.stored.sealed && w.stored.sealed < s.revision)
 		proof.Assert("the lease of a put exists", o.Kind != KindPut || w.mayHave(o.Lease))
 	}
+	op := operationOf(*o)
+	start := output{w.replicaOf(s), w.text}
+	returned := op.selects(start.changes)
+	changesKey := w.changesKey(op, start.changes)
+	proof.Assert("a change follows the cached tally", !changesKey || w.stored.tallied < s.revision)
+	w.mayRead(returned.revision)
+	w.isBuffer(s.out)
 
 	s.run(o, size)
 
 	w.isConsistent(s)
 	proof.Assert("an operation writes exactly its keys", w.stored.last == want)
+	end := unfold(w.again.run, w.run, outputWith{start, op})
+	proof.Assert("an operation has the effect and the result of the reference", output{w.replicaOf(s), w.text} == end)
+	proof.Assert("no other operation changes a key", changesKey || w.stored.changes == start.changes)
+	w.isBuffer(s.out)
 }
 
 //proof:loop (*State).scan 1
@@ -309,8 +349,17 @@ func deletedSoFar(s *State, c Cursor, p *Pair, previous, want Pair, w *watcher) 
 func readsPairs(s *State, o *Op, found []*Pair, w *watcher) {
 	w.hasStorage(s)
 	proof.Assert("there is an operation", o != nil)
+	proof.Assert("a read begins its list", o.Kind == KindGet && len(found) == 0)
 	proof.ModifiesAll([]*Pair(nil))
-	s.read(o, found)
+	op := operationOf(*o)
+	wanted := op.selects(w.stored.changes)
+	w.mayRead(wanted.revision)
+
+	pairs, count := s.read(o, found)
+
+	wantCount, wantPairs := w.read(wanted, op)
+	proof.Assert("a read counts as the reference does", count == wantCount && len(pairs) == wantPairs)
+	w.arePairs(wanted, pairs, o.Without == WithoutNothing)
 }
 
 // Compactions.
@@ -319,27 +368,69 @@ func readsPairs(s *State, o *Op, found []*Pair, w *watcher) {
 //nolint:unparam // it takes proof.Modifies for a panic
 func makesRoom(s *State, size uint64, w *watcher) {
 	w.canCompact(s)
+	proof.Assert("the revision does not wrap around", s.revision < latest)
 	w.mayCompact(s)
 	compacted := s.compacted
-	s.makeRoom(size)
+	start := w.replicaOf(s)
+	fits := s.makeRoom(size)
 	w.hasCompacted(s, compacted)
+	want := unfold(w.again.makeRoom, w.makeRoom, demand{start, size})
+	proof.Assert("a state makes room as the reference does", supply{w.replicaOf(s), fits} == want)
 }
 
 //proof:contract (*State).trim
 func trims(s *State, w *watcher) {
 	w.canCompact(s)
+	proof.Assert("the revision does not wrap around", s.revision < latest)
 	w.mayCompact(s)
 	compacted := s.compacted
+	start := w.replicaOf(s)
 	s.trim()
 	w.hasCompacted(s, compacted)
+	proof.Assert("the history is trimmed as in the reference", w.replicaOf(s) == w.again.trim(start))
 }
 
-// This keeps the arithmetic of sizes out of the other formulas.
-//
+// These contracts keep the arithmetic of sizes out of the other formulas.
+
+//proof:contract (*State).compact
+//nolint:unparam // it takes proof.Modifies for a panic
+func compacts(s *State, revision uint64, w *watcher) {
+	w.canCompact(s)
+	proof.Assert("a compaction goes forward from the last one", s.compacted <= revision && revision <= s.revision)
+	proof.Assert("the revision does not wrap around", s.revision < latest)
+	w.mayCompact(s)
+	start := w.replicaOf(s)
+	s.compact(revision)
+	w.canCompact(s)
+	want := unfold(w.again.compact, w.compact, compaction{start, revision})
+	proof.Assert("a compaction frees what the reference frees", s.compacted == revision && w.replicaOf(s) == want)
+}
+
+//proof:contract (*State).fits
+func testsRoom(s *State, size uint64, w *watcher) {
+	w.canCompact(s)
+	fits := s.fits(size)
+	want := unfold(w.again.fits, w.fits, demand{w.replicaOf(s), size})
+	proof.Assert("a state is full as in the reference", fits == want)
+}
+
+//proof:contract (*State).leastUsage
+//nolint:unparam // it takes proof.Modifies for a panic
+func findsLeastUsage(s *State, w *watcher) {
+	w.canCompact(s)
+	proof.Modifies(&s.lastTally, &w.stored.tallied)
+	usage := s.leastUsage()
+	w.hasTally(s)
+	want := unfold(w.again.leastUsage, w.leastUsage, w.replicaOf(s))
+	proof.Assert("the least usage is that of the reference", usage == want)
+}
+
 //proof:contract (*State).counted
-func counts(s *State, size, versions, leases uint64) {
-	proof.Assert("there is a state", s != nil)
-	s.counted(size, versions, leases)
+func counts(s *State, size, versions, leases uint64, w *watcher) {
+	proof.Assert("there is a state", s != nil && w != nil)
+	n := s.counted(size, versions, leases)
+	unfold(w.again.count, w.count, inventory{size, versions, leases})
+	proof.Assert("sizes count as in the reference", n == w.countFor(s.rules, size, versions, leases))
 }
 
 func (w *watcher) hasCompacted(s *State, compacted uint64) {
@@ -351,7 +442,7 @@ func (w *watcher) hasCompacted(s *State, compacted uint64) {
 //proof:loop (*State).trim 1
 func forgottenSoFar(s *State, compacted uint64, w *watcher) { w.hasCompacted(s, compacted) }
 
-// Sizes and counts may wrap around: no claim depends on them. For the
+// Sizes and counts may wrap around, as they do in the reference. For the
 // revisions and versions in these functions, the claims hold all the same.
 //
 //proof:wraps keep
@@ -361,7 +452,6 @@ func forgottenSoFar(s *State, compacted uint64, w *watcher) { w.hasCompacted(s, 
 //proof:wraps (*State).add
 //proof:wraps (*State).addLease
 //proof:wraps (*State).answerFits
-//proof:wraps (*State).answerFits$1
 //proof:wraps (*State).compact
 //proof:wraps (*State).counted
 //proof:wraps (*State).countVersions
@@ -381,6 +471,11 @@ func forgottenSoFar(s *State, compacted uint64, w *watcher) { w.hasCompacted(s, 
 //nolint:unparam // it takes proof.Modifies for a panic
 func tallies(s *State, revision uint64, w *watcher) {
 	w.hasStorage(s)
-	proof.Modifies(&s.lastTally)
-	s.tally(revision)
+	w.hasTally(s)
+	w.mayRead(revision)
+	proof.Assert("the revision exists", revision <= s.revision)
+	proof.Modifies(&s.lastTally, &w.stored.tallied)
+	sum := s.tally(revision)
+	w.hasTally(s)
+	proof.Assert("the tally is that of the reference", sum == w.tallyOf(w.stored.changes, revision))
 }

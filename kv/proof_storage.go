@@ -26,8 +26,13 @@ type contents struct {
 	// at the last Seal or Save.
 	newest, sealed uint64
 	// compacted is the revision of the last Compact, and saved is from the last Save.
-	compacted uint64
-	saved     kvsnapshot.Header
+	compacted  uint64
+	saved      kvsnapshot.Header
+	savedUsage Limits
+	// changes stands for the calls of Add, and leases for those of SetLease.
+	changes, leases handle
+	// tallied is the revision of the last call of Changes.
+	tallied uint64
 	// edited is the key of the last Edit.
 	edited string
 	ends   ends
@@ -104,7 +109,24 @@ func (m *model) Find(key string, revision uint64, values bool) *Pair {
 	if revision == latest {
 		findsLast(m.w, key, values, p)
 	}
+	m.hasFound(key, revision, values, p)
 	return p
+}
+
+func (m *model) hasFound(key string, revision uint64, values bool, p *Pair) {
+	want := m.w.first(selection{m.w.stored.changes, Span{Key: key}, revision})
+	readsAlike(isVersion(p, want, values) && (!isLive(p) || p.Key == key && p.ModRevision <= revision))
+}
+
+func isLive(p *Pair) bool { return p != nil && p.Version != 0 }
+
+// The reference knows a storage only by its changes. So it does not matter how
+// lazily a storage compacts, whether it returns deletions and values that it may
+// omit, or what it has restored from a snapshot.
+//
+//proof:axiom the storage is deterministic: the calls of `Add` so far decide what `Compact` and each read return, apart from what they may omit, the offset of `Position`, and the limit of `Live`, which is only a hint
+func readsAlike(isRight bool) {
+	proof.Assert("the storage returns what the reference has", isRight)
 }
 
 func (w *watcher) mayRead(revision uint64) {
@@ -114,6 +136,7 @@ func (w *watcher) mayRead(revision uint64) {
 func (m *model) Edit(key string, values bool) *Pair {
 	p := callStorage(func() reply { return reply{pair: m.indexedStorage.Edit(key, values)} }).pair
 	findsLast(m.w, key, values, p)
+	m.hasFound(key, latest, values, p)
 	m.w.stored.edited = key
 	return p
 }
@@ -142,12 +165,16 @@ func isVersion(p *Pair, want Pair, values bool) bool {
 func (m *model) Live(span Span, revision, limit uint64, values bool) Cursor {
 	m.w.mayRead(revision)
 	inner := callStorage(func() reply { return reply{cursor: m.indexedStorage.Live(span, revision, limit, values)} }).cursor
-	return &modelCursor{inner: inner, w: m.w, span: span, isExact: revision == latest && limit == 0, values: values, opened: m.w.stored.last}
+	c := &modelCursor{inner: inner, w: m.w, span: span, isExact: revision == latest && limit == 0, values: values, opened: m.w.stored.last}
+	c.at.selection = selection{m.w.stored.changes, span, revision}
+	return c
 }
 
 func (m *model) Changes(from uint64, values Span) Cursor {
+	m.w.mayRead(from)
+	m.w.stored.tallied = from
 	inner := callStorage(func() reply { return reply{cursor: m.indexedStorage.Changes(from, values)} }).cursor
-	return &modelCursor{inner: inner, w: m.w}
+	return &modelCursor{inner: inner, w: m.w, isOfChanges: true, change: changeIndex{changes: m.w.stored.changes, revision: from}}
 }
 
 // modelCursor stands for any Cursor.
@@ -155,13 +182,53 @@ type modelCursor struct {
 	inner Cursor
 	w     *watcher
 	span  Span
-	// isExact is set for a scan of the latest revision without a limit. Any other
-	// cursor may return anything.
+	// isExact is set for a scan of the latest revision without a limit.
 	isExact, values bool
 	// opened is the version of the key when the scan began, and hasMet says that
 	// the scan has returned the key.
 	opened Pair
 	hasMet bool
+
+	// at is where the cursor is among the keys that existed when it was opened, or
+	// with isOfChanges, change is where it is among the changes. isOnPair says that
+	// Next has last returned the pair there.
+	at          position
+	change      changeIndex
+	isOfChanges bool
+	isOnPair    bool
+}
+
+//proof:wraps (*modelCursor).advance
+func (c *modelCursor) advance() {
+	switch {
+	case c.isOnPair && c.isOfChanges:
+		c.change.index++
+	case c.isOnPair:
+		c.at.index++
+	}
+}
+
+// isRight reports whether Next may return p at the cursor's position.
+func (c *modelCursor) isRight(p *Pair) bool {
+	if c.isOfChanges {
+		return isChange(p, c.w.changeAt(c.change))
+	}
+	want := c.w.pairs(c.at)
+	if p == nil {
+		return want.Version == 0
+	}
+	isDeletion := p.Version == 0
+	return isDeletion || isVersion(p, want, c.values) && p.ModRevision <= c.at.revision
+}
+
+func isChange(p *Pair, want Pair) bool {
+	if p == nil || want.ModRevision == 0 {
+		return p == nil && want.ModRevision == 0
+	}
+	if want.Version != 0 {
+		want.Value = p.Value
+	}
+	return *p == want
 }
 
 func (c *modelCursor) Next() *Pair {
@@ -171,6 +238,9 @@ func (c *modelCursor) Next() *Pair {
 		scansLast(c, p)
 		c.hasMet = c.hasMet || c.isWatched(p)
 	}
+	c.advance()
+	c.isOnPair = isLive(p) || c.isOfChanges && p != nil
+	readsAlike(c.isRight(p))
 	return p
 }
 
@@ -196,11 +266,18 @@ func (m *model) LeaseKeys(id uint64) iter.Seq[string] {
 	keys := callStorage(func() reply { return reply{keys: slices.Collect(m.indexedStorage.LeaseKeys(id))} }).keys
 	m.w.keyAt = slices.Index(keys, m.w.key)
 	listsAttached(m.w, id, keys)
+	proof.Assert("the changes decide which keys are attached", m.w.stored.attachedTo == m.w.stored.last.Lease)
+	readsAlike(m.w.areAttached(id, keys))
 	// Only the end of a lease lists its keys.
 	endsFewKeys(m.w.stored.ends.work, len(keys))
 	m.w.stored.ends.work += 1 + len(keys)
 	// The copy tells the verifier that the list shares no memory with the state.
 	return slices.Values(append([]string(nil), keys...))
+}
+
+func (w *watcher) areAttached(id uint64, keys []string) bool {
+	at := func(i int) attachedKey { return w.attached(keyIndex{w.stored.changes, id, i}) }
+	return !at(len(keys)).exists && proof.Forall(0, len(keys), func(i int) bool { return at(i) == attachedKey{keys[i], true} })
 }
 
 //proof:axiom `LeaseKeys` yields exactly the keys that are attached to the lease, each once, also while the caller detaches them
@@ -219,8 +296,15 @@ func (m *model) Add(p *Pair, size uint64) {
 		c.last = *p
 	}
 	c.newest = p.ModRevision
+	proof.Assert("no revision changes after its tally is cached", p.ModRevision > c.tallied)
+	before := c.changes
+	c.changes = m.w.withChange(addition{before, *p, size})
+	keepsTally(m.w.tallyOf(before, c.tallied), m.w.tallyOf(c.changes, c.tallied))
 	update(func() { m.indexedStorage.Add(p, size) })
 }
+
+//proof:axiom `Add` leaves the changes of earlier revisions as they are, and so their sums
+func keepsTally(before, after tally) { proof.Assert("the tally is the same", after == before) }
 
 func (m *model) Seal() {
 	m.w.stored.sealed = m.w.stored.newest
@@ -230,6 +314,7 @@ func (m *model) Seal() {
 func (m *model) Save(h kvsnapshot.Header, usage Limits) {
 	m.w.stored.sealed = m.w.stored.newest
 	m.w.stored.saved = h
+	m.w.stored.savedUsage = usage
 	update(func() { m.indexedStorage.Save(h, usage) })
 }
 
@@ -251,6 +336,7 @@ func (m *model) Detach(id uint64, key string) {
 
 func (m *model) SetLease(l kvsnapshot.Lease) {
 	c := &m.w.stored
+	c.leases = m.w.withLease(leaseWrite{c.leases, l})
 	if l.TTL == 0 {
 		c.ends.count++
 	}
@@ -274,12 +360,21 @@ func endsFewKeys(work, more int) {
 func (m *model) Compact(from, to uint64) Limits {
 	proof.Assert("a compaction goes forward from the last one", from == m.w.stored.compacted && from <= to)
 	m.w.stored.compacted = to
-	return callStorage(func() reply { return reply{freed: m.indexedStorage.Compact(from, to)} }).freed
+	freed := callStorage(func() reply { return reply{freed: m.indexedStorage.Compact(from, to)} }).freed
+	readsAlike(freed == m.w.freed(period{m.w.stored.changes, from, to}))
+	return freed
+}
+
+// since returns the period that begins at the last compaction.
+func (m *model) since(compacted uint64) period {
+	proof.Assert("the storage is told its last compaction", compacted == m.w.stored.compacted)
+	return period{changes: m.w.stored.changes, from: compacted}
 }
 
 func (m *model) Middle(compacted uint64) uint64 {
 	revision := callStorage(func() reply { return reply{number: m.indexedStorage.Middle(compacted)} }).number
 	isOfAChange(m.w, revision)
+	readsAlike(revision == m.w.middle(m.since(compacted)))
 	return revision
 }
 
@@ -288,16 +383,28 @@ func isOfAChange(w *watcher, revision uint64) {
 	proof.Assert("the revision is not after the last change", revision <= w.stored.newest)
 }
 
-// The remaining reads may return anything.
-
 func (m *model) Count(span Span, revision uint64) uint64 {
-	return callStorage(func() reply { return reply{number: m.indexedStorage.Count(span, revision)} }).number
+	m.w.mayRead(revision)
+	n := callStorage(func() reply { return reply{number: m.indexedStorage.Count(span, revision)} }).number
+	readsAlike(n == m.w.counts(selection{m.w.stored.changes, span, revision}))
+	return n
 }
 
+//proof:wraps (*model).Position
 func (m *model) Position(revision uint64) uint64 {
-	return callStorage(func() reply { return reply{number: m.indexedStorage.Position(revision)} }).number
+	c := m.w.stored
+	n := callStorage(func() reply { return reply{number: m.indexedStorage.Position(revision)} }).number
+	switch {
+	case revision == c.compacted:
+		readsAlike(n == m.w.offsets(c.compacted))
+	case revision > c.compacted:
+		readsAlike(n == m.w.offsets(c.compacted)+m.w.changesIn(period{c.changes, c.compacted, revision}))
+	}
+	return n
 }
 
 func (m *model) Garbage(compacted uint64) uint64 {
-	return callStorage(func() reply { return reply{number: m.indexedStorage.Garbage(compacted)} }).number
+	size := callStorage(func() reply { return reply{number: m.indexedStorage.Garbage(compacted)} }).number
+	readsAlike(size == m.w.garbage(m.since(compacted)))
+	return size
 }
