@@ -110,12 +110,15 @@ func restoresCounters(h kvsnapshot.Header) {
 	proof.Assert("a restored state has the recorded tick, revisions and settings", err == nil && r.s.header() == h)
 }
 
+//proof:wraps restoresLease
 //proof:contract (*restorer).Lease
 func restoresLease(r *restorer, l kvsnapshot.Lease, w *watcher) {
 	proof.Assert("`restorer.Lease` gets a lease with a TTL, and a state with a storage", r != nil && l.TTL != 0)
 	w.hasStorage(r.s)
 	proof.Modifies(&r.s.size, &w.stored.lease, &w.stored.leases, &w.tree, &w.listed, &w.isListed)
+	size := r.s.size
 	err := r.Lease(l)
+	proof.Assert("a restored lease counts towards the size", r.s.size == size+sizeOfLease(l.User))
 	if l.ID == w.lease {
 		isRestored := w.stored.lease == l && w.isListed && w.listed == w.storedLease()
 		proof.Assert("a restored lease has the recorded TTL, renewal and user", err == nil && isRestored)

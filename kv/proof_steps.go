@@ -446,6 +446,7 @@ func forgottenSoFar(s *State, compacted uint64, w *watcher) { w.hasCompacted(s, 
 // revisions and versions in these functions, the claims hold all the same.
 //
 //proof:wraps keep
+//proof:wraps (kvsnapshot.Header).Follows
 //proof:wraps (*Pair).size
 //proof:wraps (lease).size
 //proof:wraps (*State).Usage
