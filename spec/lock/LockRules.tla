@@ -11,11 +11,11 @@
 (*   3. A guard in front of the resource remembers the highest token that  *)
 (*      it has seen, and refuses calls with a lower one.                   *)
 (*                                                                         *)
-(* A grant is one client's hold on one lock, from start to end.  It stands *)
-(* for that client too: clients have no state here, and follow no rules.   *)
-(* A client may call under its grant at any time, even long after the      *)
-(* grant has ended.  That covers paused clients, and delayed or duplicated *)
-(* calls.  The one thing that a client cannot do is to forge a token.      *)
+(* A grant is one client's hold on one lock, from start to end.  Clients   *)
+(* have no variables here.  A "call under grant g" is a call, such as a    *)
+(* write, that carries the token of g.  It may arrive at any time, even    *)
+(* long after g has ended.  That covers paused clients, and delayed or     *)
+(* duplicated calls.  But no call runs with a forged token.                *)
 (*                                                                         *)
 (* There are no clocks: the service may end a grant at any time.  So the   *)
 (* properties hold even if leases are timed wrongly.  For mistakes in the  *)
@@ -108,8 +108,8 @@ Acquire(g, r, t, isShared) ==
     /\ Issue(g, r, t, isShared)
     /\ UNCHANGED guards
 
-\* A reader g joins a reader h that holds the lock.  Both have the same token,
-\* so that the guard refuses neither because of the other.
+\* Grant g joins grant h, which holds a read lock.  It gets the token of h: with
+\* a higher one, its first call would make the guard refuse the calls of h.
 Join(g, h) ==
     /\ g \notin issued
     /\ h \in held
@@ -135,16 +135,18 @@ Skip(t) ==
 \* the tokens of the calls, such as writes, that reach it.
 
 \* A call arrives with a higher token than the guard has seen.  From now on the
-\* guard refuses lower tokens, even if this call gives up before it runs.
+\* guard refuses lower tokens, even if this call gives up before it runs.  The
+\* properties hold for any t, so the rule does not ask where t comes from.
 Raise(r, t) ==
     /\ t > highest[r]
     /\ highest' = [highest EXCEPT ![r] = t]
     /\ UNCHANGED <<last, held, grants, running, admitted>>
 
 \* A call under grant g passes the guard of r, and begins to run.  Its token
-\* must be the highest that the guard has seen: this is the fencing check.  It
-\* must also wait for running calls with another token, since a call of the
-\* previous holder may have passed the check and not have finished.
+\* must be the highest that the guard has seen: this is the fencing check.  (A
+\* call with a higher token takes the step Raise first.)  The call must also
+\* wait for running calls with another token, since a call of the previous
+\* holder may have passed the check and not have finished.
 Enter(g, r) ==
     /\ resource[g] = r
     /\ token[g] = highest[r]

@@ -16,8 +16,8 @@
 (*     commit                  Decide adds to decisions                    *)
 (*                                                                         *)
 (* A delayed message is a step that is taken late, and a lost message is a *)
-(* step that is never taken. A crash is no step either: a promise or a     *)
-(* vote counts only once it is on disk.                                    *)
+(* step that is never taken. A crash needs no step: a promise or a vote    *)
+(* counts only once it is on disk, so a crash does not undo it.            *)
 (*                                                                         *)
 (* FixedRules.cfg is a small model, and README.md lists mistakes to try on *)
 (* it. FixedProof.tla proves Agreement for any size, and the Go code of    *)
@@ -78,12 +78,14 @@ Promise(n, b) ==
     /\ promised' = [promised EXCEPT ![n] = b]
     /\ UNCHANGED <<votes, proposal, reached, decisions, waived>>
 
-\* The votes of node n allow ballot b to propose v for slot s. If n has not
-\* voted for s below b, they allow any value. If it has voted in ballot c, then
-\* v must be the value of that vote, or of a ballot d that is higher than c.
+\* The paper's rule P2c, "take the value of the highest reported vote", stated
+\* for one node at a time. Node n allows ballot b to propose v for slot s if v
+\* is at least as recent as each vote of n for s below b. That is, if n voted in
+\* ballot c, then v was proposed in c, or in a higher ballot d.
 \*
-\* The paper's leader takes the value of the highest vote that a quorum reports.
-\* Every member of the quorum allows that value: let d be that vote's ballot.
+\* For example, n1 has voted for 10 in ballot 1, and n2 for 20 in ballot 2. Then
+\* n1 allows ballot 3 to propose 10 or 20, and n2 allows only 20. So together
+\* they allow only 20, the value of the highest vote.
 Allows(n, b, s, v) == \A c \in Ballot :
     (c < b /\ <<n, c, s>> \in votes) =>
         \E d \in Ballot :
@@ -108,9 +110,10 @@ Propose(b, s, v) ==
 \* Phase 2b: node n votes in ballot b for the batch of slots from i to j, unless
 \* it has promised a higher ballot.
 \*
-\* A real node also waits for the proposal, and promises b when it votes.
-\* Agreement needs neither here: Decide checks that there is a proposal, and a
-\* vote is never overwritten by a lower one, as it could be in a real log.
+\* A real node does two more things, which Agreement does not need here. It
+\* waits for the proposal; here, Decide checks that there is one. It also
+\* promises b, so that no vote of a lower ballot overwrites this one in its log;
+\* here, the set votes keeps every vote.
 Vote(n, b, i, j) ==
     /\ b >= promised[n]
     /\ votes' = votes \cup ({n} \X {b} \X {s \in Slot : i <= s /\ s <= j})
@@ -121,8 +124,11 @@ Voted(Q, b, s) == \A n \in Q : <<n, b, s>> \in votes
 
 \* The leader of ballot b advances its commit index to i. Each slot that it
 \* passes needs a proposal, and the votes of a quorum. The values of these
-\* proposals are then decided. Higher ballots inherit the commit index, so they
-\* do not decide the same slots again. A lower ballot still may.
+\* proposals are then decided.
+\*
+\* The step also raises reached for all higher ballots, so that their leaders
+\* need not decide these slots again. The leader of a lower ballot has not heard
+\* of the decision, and may still decide the same slots.
 Decide(b, i) ==
     /\ \A s \in Slot : (reached[b] < s /\ s <= i) =>
          /\ proposal[b][s] # 0
@@ -163,7 +169,7 @@ Agreement == \A <<s, v>> \in decisions, <<t, w>> \in decisions : s = t => v = w
 \* rule from above with further conditions. So every behavior of SmallSpec is a
 \* behavior of Spec, and a change to a rule changes the model too.
 
-\* Each leader reaches only two of the three nodes, and each a different pair.
+\* The two nodes that receive the messages of the leader of ballot b.
 Audience(b) ==
     CASE b = 1 -> {"n1", "n2"}
       [] b = 2 -> {"n2", "n3"}

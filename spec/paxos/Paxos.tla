@@ -13,8 +13,8 @@
 (*     accepted (2b)           Phase2b adds to voted[a]                    *)
 (*                                                                         *)
 (* A delayed message is a step that is taken late, and a lost message is a *)
-(* step that is never taken. A crash is no step either: the variables are  *)
-(* what is on disk, and a write counts only once it is synced.             *)
+(* step that is never taken. A crash needs no step: the variables are      *)
+(* what is on disk, so a crash does not change them.                       *)
 (*                                                                         *)
 (* Paxos.cfg is a small model, and README.md lists mistakes to try on it.  *)
 (* Proof.cfg proves Agreement for any size.                                *)
@@ -66,8 +66,8 @@ Phase1b(a, b) ==
 
 \* The ballots below b in which members of Q have voted. In the paper, each
 \* promise reports the highest of the acceptor's votes. Once an acceptor has
-\* promised b, its votes below b cannot change. So reading them later gives the
-\* same result as reading its promise.
+\* promised b, its votes below b cannot change. So the proposer may read them
+\* later from voted, and finds the same highest vote as in that report.
 VotesBelow(Q, b) == {c \in Ballots : c < b /\ \E a \in Q : c \in voted[a]}
 
 IsHighest(c, S) == \A d \in S : d <= c
@@ -83,8 +83,9 @@ RespectsVotes(Q, b, v) ==
          /\ v = proposed[c]
 
 \* Phase 2a: the proposer of ballot b asks the acceptors to vote for v. It does
-\* so only once, and only when a quorum Q has promised. An acceptor that has
-\* promised a higher ballot counts too, since it cannot vote below b either.
+\* so only once, and only when a quorum Q has promised b. Unlike in the paper,
+\* an acceptor that has promised a higher ballot counts too, since it cannot
+\* vote below b either.
 Phase2a(b, v) ==
     /\ proposed[b] = 0
     /\ \E Q \in Phase1Quorums :

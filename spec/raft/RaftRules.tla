@@ -62,10 +62,11 @@ VARIABLES
 
   \* The messages of AppendEntries:
   leaderLog, \* leaderLog[t]: the log of the leader of term t, or {} if there
-             \* is none yet. Any piece of it may arrive as a request.
+             \* is none yet. It stands for all of that leader's requests: a
+             \* follower may receive any range of its entries.
   commands,  \* has <<i, t, v>> if entry <<i, t>> carries command v
   acked,     \* acked[n] has <<i, t>> if n told the leader of term t that it
-             \* stores this entry. It takes the place of matchIndex.
+             \* stores entry <<i, t>>. It takes the place of matchIndex.
   committed, \* has <<i, t>> if the leader of term t raised its commitIndex to
              \* i. Followers receive this as leaderCommit.
 
@@ -125,9 +126,10 @@ StepDown(n) ==
   /\ role' = [role EXCEPT ![n] = "follower"]
   /\ UNCHANGED <<term, log, commit, disk, election, entries, progress, reads>>
 
-\* Node n sends RequestVote for term t, once that term is on its disk. It names
-\* its last entry, <<i, u>>. The rule also allows an earlier entry, which can
-\* only cost votes. All its requests in one term name the same entry.
+\* Node n sends RequestVote for term t, once that term is on its disk. The
+\* request names an entry <<i, u>>, the same in all requests of n in term t. In
+\* the paper it is the last entry. An earlier one is safe too, since it can only
+\* lose votes. The role is not checked here, but in BecomeLeader.
 RequestVotes(n, t, i, u) ==
   /\ t = diskTerm[n]
   /\ <<i, u>> \in diskLog[n]
@@ -140,9 +142,12 @@ RequestVotes(n, t, i, u) ==
 \* later term wins, and with equal terms the longer log wins.
 AsUpToDate(i, u, l) == \A <<j, w>> \in l : w < u \/ (w = u /\ j <= i)
 
-\* Node n grants the RequestVote of candidate c in term t. A candidate votes for
-\* itself by this rule, too. There is no variable votedFor: a node remembers its
-\* own messages in votes, even after a crash.
+\* Node n grants the RequestVote of candidate c in term t. It must first have
+\* entered t, by AdvanceTerm or Campaign, and have written t to its disk. A
+\* candidate votes for itself by this rule, too.
+\*
+\* There is no variable votedFor: n looks up its earlier vote in votes. No crash
+\* erases votes, so this step includes writing the vote to disk.
 Vote(n, t, c) ==
   /\ t = diskTerm[n]
   /\ \A d \in Node : <<n, t, d>> \in votes => d = c  \* one vote in a term
@@ -183,8 +188,7 @@ AppendEntry(n, i, v) ==
 \* The entries of log l up to index i.
 UpTo(l, i) == {e \in l : e[1] <= i}
 
-\* Log l has an entry at index i, of the same term as the entry that the leader
-\* of term t has there.
+\* At index i, log l has the same entry as the leader of term t.
 Matches(l, t, i) == \E e \in l : e[1] = i /\ e \in leaderLog[t]
 
 \* Log l up to index p, followed by the entries p + 1 to i of the leader of t.
@@ -194,8 +198,8 @@ Spliced(l, t, p, i) == UpTo(l, p) \cup {e \in UpTo(leaderLog[t], i) : e[1] > p}
 \* p + 1 to i. The request comes from the leader of term[n], so n ignores the
 \* leaders of older terms.
 Accept(n, p, i) ==
-  \* The consistency check: the entry at p has the term prevLogTerm. A committed
-  \* entry needs no check, which matters once a snapshot has replaced it.
+  \* The consistency check: n's entry at p has the term prevLogTerm. Node n
+  \* skips it for a committed entry, which a snapshot may have replaced.
   /\ p <= commit[n] \/ Matches(log[n], term[n], p)
   \* The request's last entry is new to n. Otherwise the log stays as it is,
   \* because a delayed request must not cut off later entries.
@@ -209,8 +213,8 @@ Accept(n, p, i) ==
 CreatedIn(t, i) == {e \in leaderLog[t] : e[1] <= i /\ e[2] = t}
 
 \* Node n responds to the leader of term t with success: up to index i, its disk
-\* has that leader's log. Only the entries created in t count as acknowledged;
-\* Commit gives the reason. A leader counts its own copy by this rule, too.
+\* has that leader's log. The step records only the entries of term t, because
+\* Commit counts no others. A leader counts its own copy by this rule, too.
 Acknowledge(n, t, i) ==
   /\ t = diskTerm[n]
   /\ i <= snapshot[n] \/ Matches(diskLog[n], t, i)
@@ -218,9 +222,10 @@ Acknowledge(n, t, i) ==
   /\ UNCHANGED <<memory, disk, election, entries, committed, applied, reads>>
 
 \* Leader n commits index i, and with it all earlier ones. The third condition
-\* says two things: a quorum stores the entry, and the entry is of the leader's
-\* own term. An entry of an older term can still be overwritten although a
-\* quorum stores it (figure 8), so its replicas are never counted.
+\* says two things: a quorum stores entry <<i, term[n]>>, and so the entry at i
+\* is of the leader's own term. An entry of an older term can be overwritten
+\* even if a quorum stores it (figure 8). So the leader commits it only together
+\* with a later entry of its own term.
 Commit(n, i, Q) ==
   /\ role[n] = "leader"
   /\ i > commit[n]
@@ -265,10 +270,11 @@ SyncTerm(n, t) ==
   /\ diskTerm' = [diskTerm EXCEPT ![n] = t]
   /\ UNCHANGED <<memory, diskLog, snapshot, election, entries, progress, reads>>
 
-\* The write of the entries p + 1 to i completes. This is Accept, with the disk
-\* in place of the memory. It also writes a leader's own entries, and, with
-\* p = 0, an installed snapshot. The rule allows more than a real disk does: it
-\* does not require that the memory has these entries.
+\* The write of the entries p + 1 to i completes. This is the rule Accept, with
+\* diskTerm and diskLog in place of term and log. A leader writes its own
+\* entries by this rule, too. With p = 0, it is the write of a received snapshot
+\* (part 5). A real disk writes only entries that were in memory. Safety does
+\* not depend on that, so the rule does not require it.
 SyncEntries(n, p, i) ==
   /\ p <= snapshot[n] \/ Matches(diskLog[n], diskTerm[n], p)
   /\ \E e \in leaderLog[diskTerm[n]] : e[1] = i /\ e \notin diskLog[n]
@@ -287,7 +293,7 @@ Crash(n) ==
 ---------------------------------------------------------------------------
 (* Part 4. The safety properties (figure 3) *)
 
-\* Term t has, or once had, a leader.
+\* Term t has, or once had, a leader. By Init, this is also true of term 0.
 HasLeader(t) == <<0, 0>> \in leaderLog[t]
 
 \* Logs k and l have the same entries up to index i.
@@ -305,8 +311,8 @@ LogMatching ==
   /\ \A <<i, t, v>> \in commands, w \in Command :
        <<i, t, w>> \in commands => v = w
 
-\* If index i was committed in term t, the leaders of all later terms have the
-\* same entries up to i.
+\* If the leader of term t has committed index i, the leaders of all later terms
+\* have the same entries as that leader up to i.
 LeaderCompleteness ==
   \A <<i, t>> \in committed, u \in Term :
     t <= u /\ HasLeader(u) => Agree(leaderLog[t], leaderLog[u], i)
@@ -353,7 +359,7 @@ SyncSnapshot(n, i) ==
 
 core == <<memory, disk, election, entries, progress>>
 
-\* BeginRead has recorded the dummy entry, which is always committed, for r.
+\* Read r has begun. BeginRead copies committed, which always has <<0, 0>>.
 HasBegun(r) == <<r, 0, 0>> \in before
 
 \* A client begins read r. The history records what is committed at this time.
@@ -363,8 +369,8 @@ BeginRead(r) ==
   /\ UNCHANGED <<core, round, echoed, waiting, answers, results>>
 
 \* Leader n receives read r, and chooses index i, at least its commitIndex. A
-\* new leader does not know which of its inherited entries are committed, so i
-\* must also lie after all of those.
+\* new leader does not know which entries of older terms are committed, so i
+\* must also lie after all entries of older terms in its log.
 ReceiveRead(n, r, i) ==
   /\ HasBegun(r)
   /\ role[n] = "leader"
@@ -508,7 +514,8 @@ HasWorkLeft(n) ==
 \* S1 and S3 both campaign in term 1. Then they take turns, as in figure 8.
 HasTurn(c, t) == t = 1 \/ c = (IF t % 2 = 1 THEN "S1" ELSE "S3")
 
-\* An action constraint: TLC does not continue after a step that violates it.
+\* The model takes only steps that satisfy this formula. RaftRules.cfg makes it
+\* an action constraint: TLC does not continue after a step that violates it.
 SmallSteps ==
   \* No node changes its memory until all have finished their writes and their
   \* other work. The exception is a crash, which ends a write.

@@ -1,9 +1,10 @@
 ------------------------ MODULE TwoPhaseCommitRules ------------------------
 (***************************************************************************)
 (* Two-phase commit with presumed abort, as in R* (Mohan, Lindsay and      *)
-(* Obermarck 1986).  A client works at several participants, and the part  *)
-(* of its transaction at one participant is a branch.  Then the client     *)
-(* asks a coordinator to commit:                                           *)
+(* Obermarck 1986).  A client's transaction reads and writes at several    *)
+(* participants.  Its part at one participant is a branch.  Each           *)
+(* participant serves an application, such as a database, which has the    *)
+(* data.  When the client asks a coordinator to commit:                    *)
 (*                                                                         *)
 (*   1. Each participant stores a prepared record, and then votes yes.     *)
 (*   2. With all votes, the coordinator stores a commit record, and then   *)
@@ -39,15 +40,16 @@ State == Mode \cup Record
 VARIABLES
     \* The clients.
     enlisted,  \* has <<p, t, mode>> if the client of t has begun a branch at p
-    closed,    \* the transactions whose client has asked to commit
+    closed,    \* the transactions whose client has asked to commit, and so
+               \* adds no branches.  It is unrelated to open and Close below.
 
-    \* What coordinator c has in memory, on its way to the disk, and on disk.
+    \* Coordinator c.  Only commits is on disk, and survives a crash.
     open,      \* open[c]: the transactions that c may still commit or abort
     outcomes,  \* outcomes[c]: the pairs <<t, outcome>> that c can tell clients
     pending,   \* pending[c]: unsynced records, <<t, "commit">> or <<t, "end">>
     commits,   \* commits[c]: each t with a commit record on disk, and no end
 
-    \* The same for participant p.  Each is a set of pairs <<t, state>>.
+    \* Participant p.  Each variable gives it a set of pairs <<t, state>>.
     branch,    \* branch[p]: the states of its branches in memory
     unsynced,  \* unsynced[p]: the records that it has written but not synced
     stored,    \* stored[p]: the states of its branches on disk
@@ -58,7 +60,7 @@ VARIABLES
     decisions, \* has <<t, outcome>> if a node has sent it to the participants
 
     \* What has happened so far.  No crash erases it.
-    decided,   \* the transactions that have passed their commit point
+    decided,   \* the transactions that have committed; no rule depends on it
     answered,  \* has <<t, outcome>> if the client was told so
     applied    \* has <<p, t, outcome>> if the application at p was told so
 
@@ -205,8 +207,9 @@ Close(c, t, o) ==
     /\ UNCHANGED <<clients, pending, commits, participants, messages, answered,
                    applied>>
 
-\* c began t, but no longer knows it: t is not open, no commit record is on its
-\* way to the disk, and one that is on disk has been canceled by WriteEnd.
+\* c began t, but no longer knows it: t is not open, and has no unsynced commit
+\* record.  If t has a commit record on disk, then c has since written an end
+\* record, which cancels it (see WriteEnd).
 Unknown(c, t) ==
     /\ <<c, t>> \in begun
     /\ t \notin open[c]
@@ -248,8 +251,9 @@ AnswerClient(c, t, o) ==
     /\ UNCHANGED <<clients, coordinators, participants, messages, decided,
                    applied>>
 
-\* p may pass on outcome o.  A commit must be on its disk.  An abort need only
-\* be in its memory: t cannot commit, even if a crash loses that record.
+\* p is sure enough of outcome o to tell others.  A commit must be on its disk.
+\* An abort need only be in its memory: t cannot commit, even if a crash loses
+\* that record.
 Knows(p, t, o) == <<t, o>> \in IF o = "committed" THEN stored[p] ELSE branch[p]
 
 \* p tells its application to make the branch's changes, or to discard them.
@@ -262,8 +266,9 @@ Apply(p, t, o) ==
 -----------------------------------------------------------------------------
 \* The nodes forget the transaction.
 
-\* p sends ACK, a promise never to ask about t again.  Either its commit is on
-\* disk, or it receives COMMIT again after it has forgotten the branch.
+\* p sends ACK, a promise never to ask about t again, once its commit is on
+\* disk.  If the ACK is lost, the coordinator repeats COMMIT.  By then p may
+\* have forgotten the branch, and the second case lets it acknowledge anyway.
 Acknowledge(p, t) ==
     /\ \/ <<t, "committed">> \in stored[p]
        \/ <<t, "committed">> \in decisions /\ ~In(p, t, State)
