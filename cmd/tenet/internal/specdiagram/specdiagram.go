@@ -151,30 +151,6 @@ func (l *layout) describe(s eval.State) []diagram.State {
 	return states
 }
 
-// changes summarizes step i: the short values that change, and the names of
-// the long ones.
-func (l *layout) changes(i int) string {
-	var all []string
-	add := func(name string, before, after datum.Datum) {
-		if text := after.String(); text != before.String() && len(text) <= shortValue/2 {
-			all = append(all, name+" = "+text)
-		} else if text != before.String() {
-			all = append(all, name+" changes")
-		}
-	}
-	for v, name := range l.program.Variables {
-		s, t := l.trace[i-1].State[v], l.trace[i].State[v]
-		if !slices.Contains(l.perNode, v) {
-			add(name, s, t)
-			continue
-		}
-		for j, key := range keys(t) {
-			add(fmt.Sprintf("%s[%v]", name, key), datum.At(s, j), datum.At(t, j))
-		}
-	}
-	return strings.Join(all, ", ")
-}
-
 // shortValue is the length up to which a value stays on one line.
 const shortValue = 48
 
@@ -184,23 +160,32 @@ func lines(name string, v datum.Datum) (all []string) {
 	text := v.String()
 	switch {
 	case len(text) <= shortValue:
-	case v.IsSet() && datum.IsFinite(v) && !datum.IsLarge(v):
+	case isListable(v):
 		for _, e := range datum.Elements(v) {
 			all = append(all, fmt.Sprintf("%s ∋ %v", name, e))
 		}
 	case v.IsFunction():
 		for i, key := range keys(v) {
-			if key.IsString() {
-				all = append(all, lines(name+"."+key.Text(), datum.At(v, i))...)
-			} else {
-				all = append(all, lines(fmt.Sprintf("%s[%v]", name, key), datum.At(v, i))...)
-			}
+			all = append(all, lines(partName(name, key), datum.At(v, i))...)
 		}
 	}
 	if all == nil {
 		return []string{name + " = " + text}
 	}
 	return all
+}
+
+// isListable reports whether v is a set that is small enough to enumerate.
+func isListable(v datum.Datum) bool {
+	return v.IsSet() && datum.IsFinite(v) && !datum.IsLarge(v)
+}
+
+// partName names the value that a record or function has for a key.
+func partName(name string, key datum.Datum) string {
+	if key.IsString() {
+		return name + "." + key.Text()
+	}
+	return fmt.Sprintf("%s[%v]", name, key)
 }
 
 // keys returns the domain of a function in the order of datum.At, or nil for

@@ -75,6 +75,31 @@ func TestInference(t *testing.T) {
 	}
 }
 
+func TestSummaryOfAStep(t *testing.T) {
+	const long = `"a text that is too long to be shown whole"`
+	for name, c := range map[string]struct{ before, after, want string }{
+		"a short set":           {`{1}`, `{1, 2}`, `x = {1, 2}`},
+		"an added element":      {`{Long}`, `{Long, "b"}`, `x gains "b"`},
+		"a replaced element":    {`{Long, "a"}`, `{Long, "b"}`, `x gains "b", x loses "a"`},
+		"a field":               {`[a |-> Long, b |-> 1]`, `[a |-> Long, b |-> 2]`, `x.b = 2`},
+		"a set in a function":   {`<<{}, {Long}>>`, `<<{}, {Long, "b"}>>`, `x[2] gains "b"`},
+		"too many elements":     {`{}`, `{2 * i : i \in 1..20}`, `x changes`},
+		"another domain":        {`<<Long>>`, `<<Long, Long>>`, `x changes`},
+		"a value without parts": {`"a"`, `Long`, `x changes`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m, err := tla.Load(fstest.MapFS{
+				"S.cfg": {Data: []byte("INIT Init NEXT Next INVARIANT Inv")},
+				"S.tla": {Data: fmt.Appendf(nil, "---- MODULE S ----\nEXTENDS Naturals\nVARIABLES n, x\nLong == %s\n"+
+					"Init == n = 0 /\\ x = %s\nNext == n' = 1 /\\ x' = %s\nInv == n = 0\n====", long, c.before, c.after)},
+			}, "S.cfg")
+			require.NoError(t, err)
+			d, _ := draw(t, m)
+			require.Equal(t, "n = 1, "+c.want, d.Steps[1].Detail)
+		})
+	}
+}
+
 func TestRejectionEndsWithTheRejectedEvent(t *testing.T) {
 	m, err := tla.Load(fstest.MapFS{
 		"S.cfg": {Data: []byte("INIT Init NEXT Next")},
