@@ -3,8 +3,8 @@
 package multipaxos
 
 // A host may replace all records of a node with those of Storage.Records. They add
-// up to a storage with the same state and the same votes, so the invariant of the
-// disk stays true.
+// up to a storage with the same state and the same votes, which is what the safety
+// of the disk rests on. The ballot of the base is compared only before the votes are added.
 //
 // recordsRebuild shows that for each storage that is consistent, and
 // staysConsistent that the storage of a node always is. The facts that only these two
