@@ -62,6 +62,7 @@ func (f *checkFlags) chooseModel(command *cobra.Command, r *report, info format.
 		return inferenceError(fmt.Sprintf("cannot infer a model for the functions %.20q: expected those of one --model (tenet history --help lists them), or a --mapping of their names", functions(r.history)))
 	case 1:
 		r.Model = models[0]
+		r.isInferred = true
 		r.rivals = rivalModels[r.Model]
 		r.note("inferred --model %s from the operations", r.Model)
 		return nil

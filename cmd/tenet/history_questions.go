@@ -12,7 +12,7 @@ import (
 
 // This file prints how to answer the library's questions.
 
-const answerFlag = `--(?:model [a-z-]+|reading [a-z=,-]*[a-z]|init (?:nil|-?\d+|'[^']*'))`
+const answerFlag = `--(?:negative-balances|model [a-z-]+|reading [a-z=,-]*[a-z]|init (?:nil|-?\d+|'[^']*'))`
 
 var (
 	inUseFlag = regexp.MustCompile(`--reading [a-z=,-]*initial=inferred`)

@@ -61,6 +61,8 @@ type report struct {
 
 	// rivals are the other models that fit the operations, if Model was inferred.
 	rivals []string
+	// isInferred is true if only the operations show the Model.
+	isInferred bool
 	// presumesEmptyText is true if keys start as "" only because of the format.
 	presumesEmptyText bool
 

@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
@@ -62,6 +64,17 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 	if err := f.verdictStands(r, v); err != nil {
 		return err
 	}
+	if guessesNoOverdrafts(r, v) {
+		o.NegativeBalances = true
+		other, err := await(ctx, func() (workload.Verdict, error) { return check.Run(h, o) })
+		if err != nil {
+			return err
+		}
+		// A violation that remains rests on no guess.
+		if v = other; v.Outcome == engine.Valid {
+			v.Outcome, v.Why = engine.Undecided, overdraftQuestion
+		}
+	}
 	r.Seconds = time.Since(start).Seconds()
 	r.Verdict, r.Why, r.Omitted, r.Operations, r.Ignored, r.earliest = v.Outcome.String(), v.Why, v.Omitted, len(h.Operations), h.Ignored, -1
 	r.Engine = "workload"
@@ -80,6 +93,17 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 		r.Stats[s.Name] = s.Count
 	}
 	return nil
+}
+
+const overdraftQuestion = "the history is valid if an account may be overdrawn; " +
+	"pass --model bank if the system forbids that, or --negative-balances if it allows that"
+
+// guessesNoOverdrafts reports whether v blames a negative balance, although neither the
+// user nor Jepsen's convention has ruled that out.
+func guessesNoOverdrafts(r *report, v workload.Verdict) bool {
+	isJepsen := r.Format == string(format.JepsenEDN) || r.Format == string(format.JepsenLog)
+	isOverdraft := func(found workload.Finding) bool { return found.Kind == "negative-balance" }
+	return r.isInferred && !isJepsen && slices.ContainsFunc(v.Findings, isOverdraft)
 }
 
 // initialTotal returns the sum of the balances in the value of --init, if that is

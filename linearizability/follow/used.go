@@ -40,10 +40,11 @@ func (c *Checker) confirm(ctx context.Context, o *object, v *Violation) *Violati
 	h.Readings = c.account.Settled(c.answers)
 	h.StartsEmpty = c.options.StartsEmpty
 	verdict, err := linearizability.Check(ctx, c.given, h, linearizability.Options{Memory: -1, Workers: 1})
-	switch {
-	case err != nil || verdict.Outcome != engine.Invalid:
+	if err != nil || verdict.Outcome != engine.Invalid {
 		return nil
-	case verdict.InitWhy == "" || verdict.Explanation == nil:
+	}
+	c.account.ShareConvention(verdict.Assumptions)
+	if verdict.InitWhy == "" || verdict.Explanation == nil {
 		return v
 	}
 	// Another initial state may explain v, but not a later result.
@@ -91,6 +92,7 @@ func (c *Checker) decideExcused(ctx context.Context) error {
 	c.status.Model, c.status.InitWhy = verdict.Model, verdict.InitWhy
 	c.excused, c.review, c.assumed = nil, nil, nil
 	if verdict.Outcome == engine.Invalid {
+		c.account.ShareConvention(verdict.Assumptions)
 		c.status.Violations = append(c.status.Violations, violationOf(verdict))
 	}
 	return nil

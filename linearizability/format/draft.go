@@ -247,8 +247,11 @@ func (d *draft) writeSettings() {
 // mayLackModel reports whether a word such as pop fits several containers, and no check
 // has run that could have asked for the model.
 func (d *draft) mayLackModel() bool {
-	isRemoval := func(r record) bool { return slices.Contains(removals, strings.ToLower(textOf(r.cells[roleOp]))) }
-	return strings.Contains(d.cause, noFieldFor) && slices.ContainsFunc(d.records, isRemoval)
+	fitsSeveral := func(r record) bool {
+		word := strings.ToLower(textOf(r.cells[roleOp]))
+		return slices.Contains(removals, word) && word != "dequeue" && word != "deq"
+	}
+	return strings.Contains(d.cause, noFieldFor) && slices.ContainsFunc(d.records, fitsSeveral)
 }
 
 // optionalSettings are those that an input may need once its operations are known.
@@ -258,7 +261,9 @@ func (d *draft) optionalSettings() []line {
 		lines = append(lines, line{left: headerSetting, right: noHeader, inactive: true, comment: "if the first line is a call; the fields are then 1, 2 and so on"})
 	}
 	if d.opts.Mapping.setting("model") == "" {
-		lines = append(lines, line{left: "model", right: "queue", inactive: true, comment: "if the operations fit several of those in tenet history --help"})
+		// Functions that the user has yet to name may well show the model.
+		lines = append(lines, line{left: "model", right: unanswered, inactive: !d.mayLackModel(),
+			comment: "such as queue, if the operations fit several of those in tenet history --help"})
 	}
 	return lines
 }

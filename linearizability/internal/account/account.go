@@ -205,6 +205,9 @@ func (a *Account) Assumptions(r Reading) []history.Assumption {
 			all.Assumptions = append(all.Assumptions, q.assumption(cmp.Or(stated, r.Answers[q.topic])))
 		}
 	}
+	if a.ignoresOld() {
+		all.Assume(0, newByConvention)
+	}
 	if r.InitWhy != "" {
 		all.Assume(0, "%s", r.InitWhy)
 	}

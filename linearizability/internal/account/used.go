@@ -66,6 +66,23 @@ func (a *Account) MayRepeat() bool {
 	return answer == "inferred" || !settled && !a.subject.StartsEmpty
 }
 
+// newByConvention is listed if only the format rules out a used store.
+const newByConvention = "the store starts empty, as is the convention of this format; if it was in use, pass --reading initial=inferred"
+
+// ignoresOld reports whether the format's convention overrules a sign of a used store.
+func (a *Account) ignoresOld() bool {
+	_, settled := a.stated.Answer(topics[initial])
+	return a.subject.StartsEmpty && !settled && a.foundOld != nil && !a.foundOld.IsBlank()
+}
+
+// ShareConvention takes the assumptions of another check of the same operations. If that
+// has relied on the format for a new store, the account lists this too.
+func (a *Account) ShareConvention(other []history.Assumption) {
+	if slices.Contains(other, history.Assumption{Text: newByConvention}) {
+		a.Assume(0, newByConvention)
+	}
+}
+
 // Used is the result of a check from any initial state.
 type Used struct {
 	Outcome engine.Outcome
@@ -90,7 +107,7 @@ func (a *Account) DoubtViolation(check func(Answers) Used) string {
 			continue
 		}
 		if a.subject.StartsEmpty {
-			a.Assume(0, "the store starts empty, as is the convention of this format; if it was in use, pass --reading initial=inferred")
+			a.Assume(0, newByConvention)
 			return ""
 		}
 		finding := "valid if " + used.State
