@@ -196,7 +196,6 @@ func encodesNumber(b []byte, n int, w *watcher) {
 }
 
 //proof:trusted appendPairs it only appends to its buffer, and what it appends depends only on the pairs, without the values that it omits
-//nolint:unparam // it takes proof.Modifies for a panic
 func encodesPairs(b []byte, pairs []*Pair, without Without, returned selection, w *watcher) {
 	w.isBuffer(b)
 	w.arePairs(returned, pairs, without == WithoutNothing)
@@ -206,7 +205,6 @@ func encodesPairs(b []byte, pairs []*Pair, without Without, returned selection, 
 }
 
 //proof:trusted (*State).response it writes only `State.out`, and returns what was appended since the last `appendHead`, since no code overwrites that
-//nolint:unparam // it takes proof.Modifies for a panic
 func responds(s *State, w *watcher) {
 	w.isBuffer(s.out)
 	proof.Modifies(&s.out)

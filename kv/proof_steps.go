@@ -345,7 +345,6 @@ func deletedSoFar(s *State, c Cursor, p *Pair, previous, want Pair, w *watcher) 
 }
 
 //proof:contract (*State).read
-//nolint:unparam // it takes proof.Modifies for a panic
 func readsPairs(s *State, o *Op, found []*Pair, w *watcher) {
 	w.hasStorage(s)
 	proof.Assert("there is an operation", o != nil)
@@ -393,7 +392,6 @@ func trims(s *State, w *watcher) {
 // These contracts keep the arithmetic of sizes out of the other formulas.
 
 //proof:contract (*State).compact
-//nolint:unparam // it takes proof.Modifies for a panic
 func compacts(s *State, revision uint64, w *watcher) {
 	w.canCompact(s)
 	proof.Assert("a compaction goes forward from the last one", s.compacted <= revision && revision <= s.revision)
@@ -415,7 +413,6 @@ func testsRoom(s *State, size uint64, w *watcher) {
 }
 
 //proof:contract (*State).leastUsage
-//nolint:unparam // it takes proof.Modifies for a panic
 func findsLeastUsage(s *State, w *watcher) {
 	w.canCompact(s)
 	proof.Modifies(&s.lastTally, &w.stored.tallied)
@@ -469,7 +466,6 @@ func forgottenSoFar(s *State, compacted uint64, w *watcher) { w.hasCompacted(s, 
 //proof:wraps (*State).run$1
 //proof:wraps (*State).tally$1
 //proof:contract (*State).tally
-//nolint:unparam // it takes proof.Modifies for a panic
 func tallies(s *State, revision uint64, w *watcher) {
 	w.hasStorage(s)
 	w.hasTally(s)

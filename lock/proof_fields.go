@@ -110,7 +110,7 @@ func hasFailed(r *wire.Reader, w *watcher) {
 func hasMore(r *wire.Reader) { r.More() }
 
 //proof:trusted (*wire.Reader).End it changes only the reader, and returns an error if that has one
-func endsReading(r *wire.Reader, w *watcher) { //nolint:unparam // only the verifier gets as far as the call
+func endsReading(r *wire.Reader, w *watcher) {
 	hadFailed := w.saved.begin(r)
 	err := r.End()
 	proof.Assert("End returns the Reader's error", err != nil || !hadFailed)

@@ -63,6 +63,7 @@ func areSorted(listed []place) {
 // This is the call in acquire, and in readRequest.
 //
 //proof:contract slices.Insert
+//nolint:unparam // it takes proof.Modifies for a panic
 func listsRequest(old []place, at int, more []place, s *session, isRestoring bool, w *watcher) {
 	proof.Assert("the arguments are valid", s != nil && w != nil && 0 <= at && at <= len(old) && len(more) == 1)
 	before, added, wasListed := proof.Now(), more[0], w.isListedIn(old)

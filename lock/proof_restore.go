@@ -122,8 +122,6 @@ func readsLocks(t *Table, before string, done int, w *watcher) {
 }
 
 // mayList begins the contract of a function that reads requests.
-//
-//nolint:unparam // it takes proof.Modifies for a panic
 func mayList(t *Table, r *wire.Reader, w *watcher) (hadFailed, wasListed bool) {
 	proof.Assert("the arguments are valid", t != nil && r != nil && w != nil && w.asked && w.earlier == request{})
 	proof.Modifies(r, &w.saved.read, &w.saved.failed)
