@@ -1,4 +1,4 @@
-package markers
+package markers_test
 
 import (
 	"io/fs"
@@ -9,11 +9,12 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/internal/markers"
 	"github.com/tenet-go/tenet/internal/metafile"
 )
 
 func TestEachEndedQuarantineHasItsOwnText(t *testing.T) {
-	g := Group{Dir: disktest.New(1).Folder(), ID: 7}
+	g := markers.Group{Dir: disktest.New(1).Folder(), ID: 7}
 	texts := map[string]bool{}
 	for range 2 {
 		require.NoError(t, g.Quarantine("diverged"))
@@ -34,7 +35,7 @@ func TestEachEndedQuarantineHasItsOwnText(t *testing.T) {
 }
 
 func TestAnUnreadableMarkerCountsAsIncomplete(t *testing.T) {
-	g := Group{Dir: disktest.New(1).Folder(), ID: 7}
+	g := markers.Group{Dir: disktest.New(1).Folder(), ID: 7}
 	require.False(t, isIncomplete(t, g))
 	require.NoError(t, metafile.WritePlain(g.Dir, "INCOMPLETE-7", []byte("{")))
 	require.True(t, isIncomplete(t, g))
@@ -42,7 +43,7 @@ func TestAnUnreadableMarkerCountsAsIncomplete(t *testing.T) {
 	require.False(t, isIncomplete(t, g))
 }
 
-func isIncomplete(t *testing.T, g Group) bool {
+func isIncomplete(t *testing.T, g markers.Group) bool {
 	t.Helper()
 	incomplete, err := g.Incomplete()
 	require.NoError(t, err)
@@ -58,7 +59,7 @@ func (unopenable) Open(name string) (disk.File, error) {
 
 // A node overwrites a database that is marked as incomplete.
 func TestAFailedOpenIsNoMarker(t *testing.T) {
-	g := Group{Dir: unopenable{disktest.New(1).Folder()}, ID: 1}
+	g := markers.Group{Dir: unopenable{disktest.New(1).Folder()}, ID: 1}
 	require.False(t, isIncomplete(t, g))
 	require.NoError(t, g.SetIncomplete(true))
 	require.True(t, isIncomplete(t, g))

@@ -1,4 +1,4 @@
-package repair
+package repair_test
 
 import (
 	"testing"
@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/layout"
+	"github.com/tenet-go/tenet/host/internal/repair"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -16,7 +17,7 @@ func TestARepairKeepsTheFilesOfEarlierOnes(t *testing.T) {
 	dir := disktest.New(1).Folder()
 	none := func(identity.Identity) ([]machine.Record, error) { return nil, nil }
 	require.NoError(t, identity.Write(dir, identity.Identity{Node: 1, Log: true}))
-	_, _, err := Begin(dir, none)
+	_, _, err := repair.Begin(dir, none)
 	require.ErrorContains(t, err, "has never had a peer")
 
 	require.NoError(t, metafile.WriteJSON(dir, layout.PeersFile, map[int]string{2: "b"}))
@@ -24,7 +25,7 @@ func TestARepairKeepsTheFilesOfEarlierOnes(t *testing.T) {
 	require.NoError(t, err)
 	for range 2 {
 		require.NoError(t, metafile.WritePlain(sub, "a", nil))
-		id, initial, err := Begin(dir, none)
+		id, initial, err := repair.Begin(dir, none)
 		require.NoError(t, err)
 		require.Equal(t, identity.Identity{Node: 1, Unfinished: true, Repaired: true}, id)
 		require.Contains(t, initial, uint64(7))

@@ -1,4 +1,4 @@
-package handover
+package handover_test
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/fake"
+	"github.com/tenet-go/tenet/replicated/internal/handover"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -26,7 +27,7 @@ func TestToFaster(t *testing.T) {
 		n := fake.NewNode()
 		n.Elect(1, 1, members...)
 		var transfers []machine.NodeID
-		New(nil, Config{
+		handover.New(nil, handover.Config{
 			Views:  n.Views,
 			Peers:  fake.Host{5: {}},
 			Logger: fake.Logger,

@@ -1,4 +1,4 @@
-package tracing
+package tracing_test
 
 import (
 	"context"
@@ -10,16 +10,17 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/tracing"
 	"github.com/tenet-go/tenet/rsm"
 )
 
 // backend encodes every span as the same text.
 type backend struct {
 	encoded string
-	started []Span
+	started []tracing.Span
 }
 
-func (b *backend) Start(ctx context.Context, s Span) (context.Context, func(error)) {
+func (b *backend) Start(ctx context.Context, s tracing.Span) (context.Context, func(error)) {
 	b.started = append(b.started, s)
 	return ctx, func(error) {}
 }
@@ -32,18 +33,18 @@ func TestAttempt(t *testing.T) {
 		encoded, entry string
 		leader         machine.NodeID
 		traced         bool
-		started        []Span
+		started        []tracing.Span
 	}{
 		"at the leader":        {"span", command, 1, true, nil},
-		"at a follower":        {"span", command, 2, true, []Span{{Step: Forward, Leader: 2}}},
+		"at a follower":        {"span", command, 2, true, []tracing.Span{{Step: tracing.Forward, Leader: 2}}},
 		"not recorded":         {"", command, 2, false, nil},
 		"too long":             {strings.Repeat("s", message.MaxSpan+1), command, 2, false, nil},
 		"a check of a session": {"span", proposal.Probe, 2, false, nil},
 	} {
 		b := &backend{encoded: test.encoded}
-		trace := New(b).Attempt(t.Context(), test.entry, 1, test.leader)
+		trace := tracing.New(b).Attempt(t.Context(), test.entry, 1, test.leader)
 		require.Equal(t, test.traced, trace.Context != nil, name)
 		require.Equal(t, test.started, b.started, name)
 	}
-	require.Zero(t, Tracer{}.Resume(t.Context(), "span", Serve))
+	require.Zero(t, tracing.Tracer{}.Resume(t.Context(), "span", tracing.Serve))
 }
