@@ -98,7 +98,7 @@ Issue(g, r, t, isShared) ==
     /\ earlier' =
            earlier \cup {<<e, g>> : e \in {e \in issued : resource[e] = r}}
 
-\* A client gets the lock of r, which nobody holds.  Its token t is above all
+\* A client gets the lock of r, which no client holds.  Its token t is above all
 \* earlier ones.  There is no queue: safety does not depend on who is next.
 Acquire(g, r, t, isShared) ==
     /\ g \notin issued
@@ -180,7 +180,7 @@ Conflict(g, h) ==
     /\ resource[g] = resource[h]
     /\ ~(g \in shared /\ h \in shared)
 
-\* At the service, a lock has one exclusive holder, or only readers, or nobody.
+\* At the service, a lock has one exclusive holder, only readers, or no holder.
 ExclusiveGrants == \A g, h \in held : ~Conflict(g, h)
 
 \* The tokens of a resource never decrease, and a grant has a larger token than
