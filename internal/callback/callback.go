@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"reflect"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -39,7 +38,7 @@ func Run(name string, f func() error) (err error) {
 			return
 		}
 		// The simulator unwinds the goroutines of a crashed process with this panic.
-		if reflect.TypeOf(value).String() == "sched.killed" {
+		if _, unwinds := value.(interface{ SimulatedCrash() }); unwinds {
 			panic(value)
 		}
 		err = &Panic{Name: name, Value: value, Stack: string(debug.Stack())}

@@ -22,7 +22,7 @@ func Within(ctx context.Context, rt *sched.Scheduler, timeout time.Duration, try
 		defer cancel()
 		return try(ctx)
 	}
-	if rt != nil { // a simulation has no resolver to wait for
+	if rt.Simulated() { // a simulation has no resolver to wait for
 		return call(ctx, timeout)
 	}
 

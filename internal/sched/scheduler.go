@@ -36,6 +36,9 @@ func Of(values ...any) *Scheduler {
 	return nil
 }
 
+// Simulated reports whether s is a simulated process, and not the Go runtime.
+func (s *Scheduler) Simulated() bool { return s != nil }
+
 // Go starts a goroutine.
 func (s *Scheduler) Go(f func()) {
 	if s == nil {

@@ -33,6 +33,9 @@ type coroutine struct {
 // killed is the panic that unwinds a task of a killed process.
 type killed struct{}
 
+// SimulatedCrash lets code that recovers from panics recognize this one, and pass it on.
+func (killed) SimulatedCrash() {}
+
 // spawn adds a task, which starts when start returns true, or at once if it is nil.
 func (s *Scheduler) spawn(body func(), start func() bool) {
 	if s.killed {

@@ -77,7 +77,7 @@ func (k *Keeper) Start(n Node) {
 	defer k.mu.Unlock()
 	if k.node == nil {
 		k.node, k.rt = n, sched.Of(n)
-		if k.rt != nil && !k.clock.since.IsZero() {
+		if k.rt.Simulated() && !k.clock.since.IsZero() {
 			k.clock.since = k.rt.Now() // See has read the real clock
 		}
 		k.schedule()

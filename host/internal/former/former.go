@@ -21,7 +21,7 @@ import (
 // Limit returns how many former peers a host remembers. The limit is small in a
 // simulation, so that runs reach it.
 func Limit(rt *sched.Scheduler) int {
-	if rt != nil {
+	if rt.Simulated() {
 		return 8
 	}
 	return 1000

@@ -72,7 +72,7 @@ func New(conn net.Conn) *Conn {
 		in:      bufio.NewReaderSize(conn, bufferSize),
 		writing: make(chan struct{}, 1),
 	}
-	if c.rt == nil { // a simulation has no unbuffered sends
+	if !c.rt.Simulated() { // a simulation has no unbuffered sends
 		c.joining = make(chan machine.Data)
 	}
 	return c

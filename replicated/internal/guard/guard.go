@@ -83,7 +83,7 @@ func (g *Guard) Change(k Kind, f func() error) error { return g.fail(g.run(k, f)
 
 func (g *Guard) run(k Kind, f func() error) error {
 	defer g.Enter(k).Leave()
-	if g.rt != nil {
+	if g.rt.Simulated() {
 		// A simulation is there to find bugs, so a panic must fail it.
 		return f()
 	}
