@@ -110,31 +110,60 @@ func (v view) precedes(r Report) bool {
 	if v.replaces(r) || v.misdirected(r) {
 		return false
 	}
-	knewThisNode := r.knewOtherDirectory(v.Self)
 	if !v.established() {
-		// Most clusters use the same node IDs, so a caller does not stand for a member.
-		// And Peers may list a node that was removed long ago.
-		seeksThisNode := r.Expects && (!r.Sought || slices.Contains(r.Voters, v.Self.ID))
-		takesPart := seeksThisNode && !slices.Contains(v.Members, r.ID)
-		seeded := v.Named && r.Listed && r.sharesSeed(v.Self)
-		// A lone founder stays stopped only for as long as the other node looks for it.
-		remembered := !v.Founding && v.remembers(r)
-		concerned := v.Empty || v.isMember(r) || takesPart || seeded || remembered
-		return concerned && (knewThisNode || r.Cluster.Established())
+		return v.hasNothingToServe(r)
 	}
 	if v.Created.IsZero() {
 		return false // nothing shows that this node came later
 	}
-	prevails := r.Listed && r.Quorum && !r.Withdrawn && v.leadsTo(reports{r})
 	if tookOver(v.Self, r) && !r.Founded.After(v.Created) {
-		// Groups that need no majority have no votes. One leftover must not stop them.
-		hasVotes := !v.MembersChange || !v.reports.any(v.IsAlly)
-		return prevails || hasVotes && v.isMember(r) && r.Expects
+		return v.hasLostItsVotes(r)
 	}
+	return v.extendsOlderCluster(r)
+}
+
+// hasNothingToServe reports whether this node, whose cluster is not established, gives
+// way to a foreign node.
+func (v view) hasNothingToServe(r Report) bool {
+	// Most clusters use the same node IDs, so a caller does not stand for a member.
+	// And Peers may list a node that was removed long ago.
+	seeksThisNode := r.Expects && (!r.Sought || slices.Contains(r.Voters, v.Self.ID))
+	takesPart := seeksThisNode && !slices.Contains(v.Members, r.ID)
+	seeded := v.Named && r.Listed && r.sharesSeed(v.Self)
+	// A lone founder stays stopped only for as long as the other node looks for it.
+	remembered := !v.Founding && v.remembers(r)
+	concerned := v.Empty || v.isMember(r) || takesPart || seeded || remembered
+	if !concerned {
+		return false
+	}
+	return r.knewOtherDirectory(v.Self) || r.Cluster.Established()
+}
+
+// hasLostItsVotes reports whether this node stops for a node that knew it with an
+// earlier data directory.
+func (v view) hasLostItsVotes(r Report) bool {
+	if v.prevails(r) {
+		return true
+	}
+	// Groups that need no majority have no votes. One leftover must not stop them.
+	hasVotes := !v.MembersChange || !v.reports.any(v.IsAlly)
+	return hasVotes && v.isMember(r) && r.Expects
+}
+
+// extendsOlderCluster reports whether this node stops because its cluster was founded
+// with a longer list of members than an older one.
+func (v view) extendsOlderCluster(r Report) bool {
 	// A contest would decide this too, but it needs a response with an age. A sole voter
 	// leaves its report only if its cluster will not give way to this one.
 	uncontested := r.Stale && len(r.Voters) == 1 || r.Founded.IsZero()
-	return uncontested && prevails && extends(v.Self, r) && !r.Founded.After(v.Self.Founded)
+	isOlder := !r.Founded.After(v.Self.Founded)
+	return uncontested && v.prevails(r) && extends(v.Self, r) && isOlder
+}
+
+// prevails reports whether a foreign node's cluster has a quorum, has not withdrawn, and
+// is the one that this node's configuration leads to.
+func (v view) prevails(r Report) bool {
+	return r.Listed && r.Quorum && !r.Withdrawn && v.leadsTo(reports{r})
 }
 
 // tookOver reports whether a node has taken a node ID of another's cluster, after the
