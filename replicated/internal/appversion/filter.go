@@ -78,7 +78,7 @@ func (f *Filter) LogWithheld(from machine.NodeID, leads bool) {
 	if logged {
 		return
 	}
-	f.config.Logger.Error("a member gets no entries, because it runs release 20c9781 "+
+	f.config.Logger.Error("a member gets no entries, because it runs release 2 (20c9781) "+
 		"and the log requires a later version: upgrade it",
 		"group", f.config.GroupID, "member", from, "required", f.config.Required())
 }
