@@ -86,7 +86,7 @@ Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
 	flags := command.Flags()
 	flags.StringVar(&f.consistency, "consistency", "", "for objects: "+strings.Join(objectConsistencies(), ", ")+" (default linearizable); for transactions: an isolation level (default: the strongest); a list or \"all\" checks several")
 	flags.BoolVar(&f.json, "json", false, "print the verdict as one JSON object")
-	flags.BoolVar(&f.all, "all", false, "keep checking the other keys after a violation")
+	flags.BoolVar(&f.all, "all", false, "keep checking the other keys after a violation, and list those that fail")
 	flags.StringSliceVar(&f.engines, "engine", nil, "use only these engines: "+strings.Join(linearizability.EngineNames(), ", "))
 	flags.StringVar(&f.page, "page", "", "file for the HTML page, or \"none\" (default: a temporary file, written only on a violation)")
 	flags.StringSliceVar(&f.assume, "assume", nil, "rw-register, transactions: assumptions about the version order, any of "+strings.Join(assumptionNames(), ", "))
@@ -157,6 +157,7 @@ func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []s
 	if f.model.init != "" {
 		// The options of transaction and causal checks cannot tell --init nil from no flag.
 		h.Readings = overriding(h.Readings, "initial=default")
+		f.model.spellInitAs(h, r)
 	}
 	return r, info, nil
 }
@@ -316,6 +317,9 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 		}
 	}
 	r.fill(v)
+	if f.all {
+		r.OtherKeys = otherFailedKeys(v)
+	}
 	return nil
 }
 

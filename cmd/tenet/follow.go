@@ -138,6 +138,7 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	}
 	info := reader.Info()
 	r.Format = string(info.Format)
+	c.model.spellInitFor(info.Format, r)
 	if err := c.followedModel(command, r, info); err != nil {
 		return nil, err
 	}

@@ -149,7 +149,7 @@ func (f *modelFlags) register(command *cobra.Command, names []string) {
 	flags := command.Flags()
 	flags.StringVarP(&f.name, "model", "m", "", "model to check against: one that tenet history --help lists, or MODULE.tla (default: inferred)")
 	flags.StringVar(&f.config, "config", "", "configuration `file` with the constants of --model MODULE.tla (default: MODULE.cfg, if it exists)")
-	flags.StringVar(&f.init, "init", "", "initial value, in EDN (default: nil, unless the history shows another)")
+	flags.StringVar(&f.init, "init", "", "initial value, such as 0, text or {:x 0} (default: nil, unless the history shows another)")
 	flags.StringVar(&f.failedCAS, "failed-cas", "not-applied", "meaning of a failed compare-and-set: not-applied (no effect) or observed (it saw another value)")
 	flags.StringVar(&f.nilReads, "nil-reads", "value", "meaning of a read of nil: value (the register held nil) or unknown (no information, as in Knossos)")
 	flags.IntVar(&f.permits, "permits", 0, "permits of a semaphore (default 1)")

@@ -48,6 +48,9 @@ type report struct {
 	Assumptions []history.Assumption `json:"assumptions,omitempty"`
 	// Key is the object that is in violation, if there are several objects.
 	Key string `json:"key,omitempty"`
+	// OtherKeys are the further objects for which --all has found no order. Only the
+	// violation in Key is certified.
+	OtherKeys []string `json:"otherKeys,omitempty"`
 	// Earliest is the first operation after which no valid order exists.
 	Earliest *operation `json:"earliest,omitempty"`
 	// Witness lists the operations that prove the violation.
@@ -180,6 +183,7 @@ func (r *report) fill(v *linearizability.Verdict) {
 		if e.Anomaly != nil {
 			r.Anomaly = e.Anomaly.Name
 		}
+		r.noteFailedWriter(&r.history.Operations[e.Earliest])
 	}
 	if w := v.Failed.Witness; w != nil {
 		r.evidence, r.pending = w.Ops, map[int32]bool{}
@@ -218,6 +222,7 @@ func (r *report) writeText(w io.Writer, columns int) error {
 	if r.Omitted > 0 {
 		line("", fmt.Sprintf("and %d more", r.Omitted))
 	}
+	line("also", describeOtherKeys(r.OtherKeys))
 	line("why", r.Why)
 	line("initial", r.Init)
 	line("note", r.Note)

@@ -2,6 +2,7 @@ package format
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -335,6 +336,19 @@ func (m *Mapping) applySettings(o *Options) {
 	if order := m.setting("order"); order != unordered {
 		o.Order = cmp.Or(o.Order, Order(order))
 	}
+}
+
+// blameFormat adds to an error in the first line that the mapping has chosen the format.
+// The mapping may have been drafted for a file of another one.
+func (m *Mapping) blameFormat(format Format, err error) error {
+	flaw, ok := errors.AsType[*history.Error](err)
+	if !ok || flaw.Line != 1 || m.setting("format") != string(format) {
+		return err
+	}
+	if !strings.HasPrefix(flaw.Msg, "column ") { // the position of a syntax error
+		return err
+	}
+	return fmt.Errorf("%w; the mapping says format = %s: remove that line if this file has another format", err, format)
 }
 
 // finish passes on what the mapping says about the check.

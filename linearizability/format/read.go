@@ -190,7 +190,7 @@ func read(ctx context.Context, r io.Reader, name string, opts *Options) (h *hist
 	if format.hasRecords() {
 		h, info, unsorted, err = readCalls(text, format, name, opts)
 		info.Bytes = src.bytes
-		return h, info, unsorted, err
+		return h, info, unsorted, opts.Mapping.blameFormat(format, err)
 	}
 	if w, isWhole := wholes[format]; isWhole {
 		h, err = w.read(ctx, text, name, opts)

@@ -1,0 +1,87 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/linearizability/format"
+	"github.com/tenet-go/tenet/linearizability/format/edn"
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// The flag --init is in EDN, where old is a symbol and 5 a number. A log has the text
+// "old", and may have "5". The shell removes the quotes of --init "old", so the functions
+// of this file decide which of the two the user means.
+
+// spellInitAs reads a word of --init as text if the history has that text, and not the
+// word's own value.
+func (f *modelFlags) spellInitAs(h *history.History, r *report) {
+	f.spellInit(r, func(word history.Value) bool {
+		return !mentions(h, word) && mentions(h, history.String(word.String()))
+	})
+}
+
+// spellInitFor is for --follow, which has not seen the history yet. It reads the symbols
+// of --init as text, unless the format can have symbols.
+func (f *modelFlags) spellInitFor(input format.Format, r *report) {
+	hasSymbols := slices.Contains([]format.Format{format.JepsenEDN, format.JepsenLog, format.KVLog, format.CallsEDN}, input)
+	f.spellInit(r, func(word history.Value) bool {
+		return word.Kind() == history.KindSymbol && !hasSymbols
+	})
+}
+
+func (f *modelFlags) spellInit(r *report, isText func(word history.Value) bool) {
+	given, err := edn.Decode([]byte(f.init))
+	if err != nil {
+		return // options reports the error
+	}
+	meant := withText(given, isText)
+	if meant == given {
+		return
+	}
+	r.note("--init %s stands for %s, as the history has it", f.init, meant)
+	f.init = string(meant.AppendEDN(nil))
+}
+
+// withText returns v with text in the place of some words, at any depth.
+func withText(v history.Value, isText func(word history.Value) bool) history.Value {
+	switch v.Kind() {
+	case history.KindList, history.KindSet:
+		var elements []history.Value
+		for _, element := range v.Elems() {
+			elements = append(elements, withText(element, isText))
+		}
+		if v.Kind() == history.KindSet {
+			return history.Set(elements...)
+		}
+		return history.List(elements...)
+	case history.KindMap:
+		var entries []history.Entry
+		for _, e := range v.Entries() {
+			entries = append(entries, history.Entry{Key: withText(e.Key, isText), Value: withText(e.Value, isText)})
+		}
+		return history.Map(entries...)
+	case history.KindString, history.KindNil:
+		return v
+	}
+	if isText(v) {
+		return history.String(v.String())
+	}
+	return v
+}
+
+// mentions reports whether a word occurs in an operation.
+func mentions(h *history.History, word history.Value) bool {
+	return slices.ContainsFunc(h.Operations, func(op history.Operation) bool {
+		return hasWord(op.Key, word) || hasWord(op.Input, word) || hasWord(op.Output, word)
+	})
+}
+
+func hasWord(v, word history.Value) bool {
+	switch v.Kind() {
+	case history.KindList, history.KindSet:
+		return slices.ContainsFunc(v.Elems(), func(element history.Value) bool { return hasWord(element, word) })
+	case history.KindMap:
+		return slices.ContainsFunc(v.Entries(), func(e history.Entry) bool { return hasWord(e.Key, word) || hasWord(e.Value, word) })
+	}
+	return v == word
+}
