@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/eval"
+	"github.com/tenet-go/tenet/tla/semantic"
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
@@ -96,11 +97,15 @@ func specErrorCode(err error) int {
 // withoutGoNames returns the text of an error of package tla. Its hints name both
 // a Go option and a flag, and only the flag helps on the command line.
 func withoutGoNames(err error) string {
-	return strings.NewReplacer(
+	text := strings.NewReplacer(
 		"pass it (WithModule, --module)", "pass it with --module NAME",
 		"(WithTemporal, --temporal)", "with --temporal",
 		"(LeaveOutTemporal, --leave-out-temporal)", "with --leave-out-temporal",
 	).Replace(err.Error())
+	if missing, ok := errors.AsType[*semantic.NotFoundError](err); ok {
+		text += fmt.Sprintf("\nput %s.tla beside the root module, or pass its directory with --library", missing.Module)
+	}
+	return text
 }
 
 // specFailure prints an error about a specification, and returns its exit code

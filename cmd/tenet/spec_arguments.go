@@ -207,7 +207,7 @@ func (f *specCheckFlags) model(arg string) (config string, err error) {
 	case filepath.Ext(arg) == ".cfg":
 		return arg, nil
 	case !isFile(module):
-		return "", fmt.Errorf("%s: expected an existing module (.tla) or a configuration (.cfg)", arg)
+		return "", fmt.Errorf("%s: no such file, from the current directory: expected an existing module (.tla) or a configuration (.cfg)", module)
 	case f.module != "":
 		return "", fmt.Errorf("found two modules, %s and --module %s: expected one", arg, f.module)
 	}

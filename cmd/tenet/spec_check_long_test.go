@@ -103,6 +103,8 @@ func TestSpecCheckFlags(t *testing.T) {
 		{"testdata/spec/holds.cfg", 150, "if the root module has another name, pass it with --module NAME"},
 		{counter + "temporal.cfg", 255, "check it too with --temporal, or leave it out with --leave-out-temporal"},
 		{"testdata/spec/Counter.txt", exitUsage, "expected an existing module (.tla) or a configuration (.cfg)"},
+		{"nowhere/Counter.tla", exitUsage, "nowhere/Counter.tla: no such file"},
+		{"--module Lost testdata/spec/holds.cfg", 150, "put Lost.tla beside the root module, or pass its directory with --library"},
 		{"--engine java" + counter + "holds.cfg", exitUsage, `--engine "java": expected go, tlc or both`},
 		{"--workers -1" + counter + "holds.cfg", exitUsage, "--workers -1: expected 0 to"},
 		{"--memory lots" + counter + "holds.cfg", exitUsage, `--memory "lots": expected a size`},
