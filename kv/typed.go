@@ -8,6 +8,7 @@ import (
 	"iter"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/storedjson"
 )
 
@@ -234,7 +235,8 @@ func (m *Map[T]) write(do, key string, value T, put func(k keeper, text string) 
 
 // Update reads a key, calls change with its value, and writes the result. If
 // the key does not exist, change receives the zero value. If change fails,
-// Update writes nothing and returns the error.
+// Update writes nothing and returns the error. If the read fails, the error
+// matches tenet.ErrNotApplied.
 //
 // For a Strong key, Update retries after a concurrent write, so change may run
 // several times. For a Causal or Eventual key, change runs once, and the store
@@ -243,8 +245,16 @@ func (m *Map[T]) write(do, key string, value T, put func(k keeper, text string) 
 // With the JSON codec, Update drops the stored fields that T lacks. The first time
 // that happens to a type, it logs a warning to slog.Default().
 func (m *Map[T]) Update(ctx context.Context, key string, change func(T) (T, error)) (Entry[T], error) {
+	if m.err != nil {
+		return Entry[T]{}, m.fail("update", key, m.err)
+	}
 	for {
-		e, old, err := m.get(ctx, key, 0)
+		old, err := m.keeper.get(ctx, m.prefix+key, 0)
+		if err != nil {
+			// To the caller, this is a write that has failed, and that it may repeat.
+			return Entry[T]{}, m.fail("update", key, outcome.NotApplied(err))
+		}
+		e, err := m.entry(&old)
 		if err == nil {
 			e.Deleted = false
 			e.Value, err = change(e.Value)

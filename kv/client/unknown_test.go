@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"errors"
 	"testing"
 	"time"
@@ -65,6 +66,49 @@ func TestAfterErrUnknownAwaitReturnsTheResponse(t *testing.T) {
 		a, err := k.Other.Get(indoubt.Patient(t), kv.Get(kv.Span{Key: "a"}), 0)
 		require.NoError(t, err)
 		require.Equal(t, want, a.Revision)
+	})
+}
+
+// Await has no error for a write whose condition is false.
+func TestAfterErrUnknownAwaitShowsThatAnUpdateHasLost(t *testing.T) {
+	answers := 0
+	inDoubt(t, func(t *testing.T, k indoubt.Keys) {
+		counters := kv.In[int](k.Store, "")
+		_, err := counters.Put(indoubt.Patient(t), "n", 0)
+		require.NoError(t, err)
+		_, err = counters.Update(indoubt.Hasty(t), "n", func(n int) (int, error) {
+			_, err := kv.In[int](k.Other, "").Put(indoubt.Patient(t), "n", 10)
+			k.Fault.Begin(k.Cluster)
+			return n + 1, err
+		})
+		require.ErrorIs(t, err, replicated.ErrUnknown)
+
+		result, err := replicated.Await(indoubt.Patient(t), err)
+		if errors.Is(err, replicated.ErrNotApplied) {
+			return
+		}
+		require.NoError(t, err)
+		answer, err := kv.DecodeAnswer(result)
+		require.NoError(t, err)
+		require.Equal(t, kv.Otherwise, answer.Outcome)
+		answers++
+	})
+	require.Positive(t, answers)
+}
+
+func TestAnUpdateWhoseReadFailsIsNotApplied(t *testing.T) {
+	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		counters := kv.In[int](New(c.Dial()), "")
+		expired, cancel := context.WithTimeout(t.Context(), 0)
+		defer cancel()
+		_, err := counters.Update(expired, "n", func(n int) (int, error) { return n + 1, nil })
+		require.ErrorIs(t, err, replicated.ErrNotApplied)
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+
+		refusal := errors.New("no")
+		_, err = counters.Update(t.Context(), "n", func(int) (int, error) { return 0, refusal })
+		require.ErrorIs(t, err, refusal)
+		require.NotErrorIs(t, err, replicated.ErrNotApplied, "a retry would not help")
 	})
 }
 

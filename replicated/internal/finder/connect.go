@@ -213,7 +213,7 @@ func (f *Finder) Connect(ctx context.Context, address string) (*link.Link, error
 func (f *Finder) handshake(l *link.Link) error {
 	m, err := l.Read()
 	if errors.Is(err, io.EOF) {
-		return fmt.Errorf("replicated: the node at %s does not run group %d: %w",
+		return fmt.Errorf("replicated: the node at %s has closed the connection, so it is stopping or does not run group %d: %w",
 			l.Address(), f.config.Group, err)
 	}
 	// The caller has left, or the node is slow. That says nothing about what it is.
