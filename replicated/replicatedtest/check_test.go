@@ -55,6 +55,21 @@ func TestCheckFindsAMistakeAndPrintsAListThatRepeatsIt(t *testing.T) {
 	}
 }
 
+// A clock that is read in whole seconds differs between two instances only once in a while.
+func TestCheckNamesTheCauseOfAFailureThatDoesNotRepeat(t *testing.T) {
+	const cause = "the application depends on more than its commands"
+	calls := 0
+	rare := echoes("add", func(string) {
+		if calls++; calls == 100 {
+			panic("the second has changed")
+		}
+	})
+	firstLine, _, _ := strings.Cut(checked(t, rare).message, "\n")
+	require.Contains(t, firstLine, cause)
+
+	require.NotContains(t, checked(t, tallies("merge")).message, cause)
+}
+
 func TestCheckShrinksAViolatedInvariant(t *testing.T) {
 	s := tallies("")
 	s.Invariant = func(app rsm.StateMachine) error {

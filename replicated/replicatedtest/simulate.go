@@ -279,8 +279,10 @@ func explain(system *sim.System, plan sim.Plan, v *sim.Violation) string {
 	var log strings.Builder
 	again := system.Run(plan, &log).Violation
 	if again == nil || again.Property != v.Property {
-		return fmt.Sprintf("violated: %v\n%s\nanother run of this plan ends differently, so a replay may pass: "+
-			"the application depends on more than its commands", v, system.Describe(plan))
+		// This comes first, because the violated property is then only a symptom.
+		const cause = "another run of this plan ends differently, so a replay may pass: " +
+			"the application depends on more than its commands, such as time.Now, a random number or a global variable"
+		return fmt.Sprintf("%s\nviolated: %v\n%s", cause, v, system.Describe(plan))
 	}
 	v = again // the events are those of this run
 	before, _, _ := strings.Cut(log.String(), " VIOLATION of ")

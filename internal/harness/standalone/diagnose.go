@@ -24,7 +24,7 @@ func (c *Checker) twins(n int) int {
 }
 
 // Try checks one list. It returns its failure, shrunk, or nil.
-func (c *Checker) Try(steps []Step) *Failure { return c.shrink(c.check(steps, 1)) }
+func (c *Checker) Try(steps []Step) *Failure { return c.confirm(c.shrink(c.check(steps, 1))) }
 
 // Replay checks one list, with enough instances to see a rare order of a map again. It does
 // not shrink a failure.
@@ -32,7 +32,16 @@ func (c *Checker) Replay(steps []Step) *Failure { return c.check(steps, c.twins(
 
 // Reduce is Replay that shrinks.
 func (c *Checker) Reduce(steps []Step) *Failure {
-	return c.shrink(c.check(steps, c.twins(someTwins)))
+	return c.confirm(c.shrink(c.check(steps, c.twins(someTwins))))
+}
+
+// confirm runs the steps of a failure again, as its Replay would, and marks it if they pass.
+func (c *Checker) confirm(f *Failure) *Failure {
+	if f == nil || f.hung || f.property == usage || f.property == canonical {
+		return f
+	}
+	f.isFleeting = c.run(f.steps, c.twins(manyTwins)) == nil
+	return f
 }
 
 // check runs a list, and finds the cause of a failure.

@@ -17,7 +17,13 @@ type Failure struct {
 	// hung means that the run's goroutine has not ended. Each further run could leave
 	// another one behind.
 	hung bool
+	// isFleeting means that the same steps pass when they are run again.
+	isFleeting bool
 }
+
+// fleetingCause comes first in a report, because the violated property is then only a symptom.
+const fleetingCause = "The same commands pass when they are run again, so the application depends on more than its commands, " +
+	"such as time.Now, a random number or a global variable. What follows is only a symptom, and its Replay may pass.\n"
 
 // String describes the failure, and ends with Go code that repeats it.
 func (f *Failure) String() string {
@@ -25,8 +31,11 @@ func (f *Failure) String() string {
 		return "replicatedtest: " + f.message
 	}
 	var b strings.Builder
+	if f.isFleeting {
+		b.WriteString(fleetingCause)
+	}
 	fmt.Fprintf(&b, "violated: %s: %s\n", f.property, f.message)
-	if slices.ContainsFunc(f.steps, func(s Step) bool { return s.Original != "" }) {
+	if !f.isFleeting && slices.ContainsFunc(f.steps, func(s Step) bool { return s.Original != "" }) {
 		b.WriteString("If the application refuses such an edge value before it proposes the command, set Simulation.Valid.\n")
 	}
 	b.WriteString("to repeat it, paste this into a test:\n")
