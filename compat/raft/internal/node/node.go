@@ -105,6 +105,8 @@ func Start(env Env) (*Node, error) {
 	n.scheduleSnapshotCheck()
 	n.status = n.currentStatus()
 	env.Publish(n.status)
+	// A program builds with either import, so only this line shows that it has moved.
+	env.Logger.Info("starting with Tenet's Raft core")
 	env.Logger.Info("initial configuration", "index", n.members.index, "servers", hclog.Fmt("%+v", n.members.visible.Servers))
 	return n, nil
 }
