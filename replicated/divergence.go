@@ -74,7 +74,7 @@ func (e *DivergedError) Error() string {
 		others = fmt.Sprint("nodes ", e.Peers)
 	}
 	remedy := "the node has not stored that result, so start the earlier build, or fix the cause and restart; " +
-		"only if a correct build stops too, "
+		"if the other nodes run a faulty build, roll them back too; only if it stops although all run a correct build, "
 	if e.Quarantined {
 		remedy = "fix the cause, "
 	}

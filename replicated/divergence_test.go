@@ -173,6 +173,31 @@ func TestARollbackOfTheMajorityReleasesTheCorrectNode(t *testing.T) {
 	})
 }
 
+// All nodes have restarted with the faulty build, so the first that is rolled back stops.
+func TestARollbackOfAllNodesNeedsNoRepair(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		for _, id := range b.founded.IDs() {
+			b.start(id, &faultyQueue{twice: 3})
+		}
+		b.submit(1, 5)
+
+		b.restart(1, correctQueue())
+		require.ErrorContains(t, b.diverges(1), "if the other nodes run a faulty build, roll them back too")
+		b.restart(2, correctQueue())
+		require.NoError(t, b.nodes[2].Read(b.ctx(), func() {}))
+		b.restart(1, correctQueue())
+		b.serves(1, 5)
+		b.restart(3, correctQueue())
+
+		for _, id := range b.founded.IDs() {
+			b.serves(id, 5)
+			require.NoError(t, b.nodes[id].Compact())
+			b.restart(id, correctQueue())
+		}
+		b.endsWell(5, 3, correctQueue)
+	})
+}
+
 func TestTheClusterCanBeRecoveredFromTheCorrectNode(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
 		b.start(1, correctQueue())

@@ -142,7 +142,7 @@ func (n *Node) checkResults(results applier.Results) error {
 	if difference, ok := errors.AsType[*replay.Difference](err); ok {
 		return applierOwner{n}.report(fmt.Errorf("replicated: %w in group %d: %w; "+
 			"start the earlier build, or unset Config.StrictReplay to accept the change; see %s",
-			ErrReplayDiffers, n.number, difference, replay.Manual))
+			ErrReplayDiffers, n.number, difference, replay.ResultManual))
 	}
 	return err
 }

@@ -3,6 +3,7 @@ package replicated_test
 import (
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -339,6 +340,38 @@ func TestReadyWaitsForTheComparison(t *testing.T) {
 			b.config.TolerateDivergence = true
 			b.start(2, &jobQueue[firstJob]{offset: 1})
 			b.serves(2, 10)
+		})
+	}
+}
+
+type verifiableQueue struct{ jobQueue[firstJob] }
+
+func (q *verifiableQueue) Digest() io.WriterTo { return q.Snapshot() }
+
+// A verification must not make the results before it look like those of an earlier build.
+func TestReadyWaitsForTheComparisonAfterAVerification(t *testing.T) {
+	for name, peerRestarts := range map[string]bool{"the peer has hashed": false, "the peer has replayed the entry": true} {
+		t.Run(name, func(t *testing.T) {
+			withBuilds(t, 3, func(t *testing.T, b *builds) {
+				b.startAll(func() jobCounter { return new(verifiableQueue) })
+				b.submit(1, 10)
+				_, err := b.nodes[1].Verify(b.ctx())
+				require.NoError(t, err)
+				if peerRestarts {
+					b.restart(1, new(jobQueue[firstJob]))
+					b.serves(1, 10)
+				}
+
+				b.stop(3) // no majority can decide
+				b.restart(2, &jobQueue[firstJob]{offset: 1})
+				for range 200 {
+					require.Error(t, b.nodes[2].Ready(b.ctx()))
+					time.Sleep(50 * time.Millisecond) // virtual
+				}
+
+				b.restart(2, new(jobQueue[firstJob]))
+				b.serves(2, 10)
+			})
 		})
 	}
 }

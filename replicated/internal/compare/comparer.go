@@ -30,6 +30,9 @@ type comparer struct {
 	serial, roundStart, epochStart uint64
 	// stored is the index up to which the state is in a snapshot, or is about to be.
 	stored uint64
+	// loaded is the index of the snapshot or database from which the node has continued. It
+	// has computed only the later results.
+	loaded uint64
 	// inherited is the last index with a loose hash that an earlier process has stored. The
 	// bytes up to there may be those of another build, so they are not compared with a
 	// peer that knows only exact hashes.
@@ -68,6 +71,8 @@ type comparison struct {
 	next, limit, matched uint64
 	// first and latest are indexes at which the results differ, or 0.
 	first, latest uint64
+	// firstIsLoaded means that one of the nodes has not computed its result at first.
+	firstIsLoaded bool
 	// finished is the latest request whose response has shown no difference.
 	finished uint64
 	// logsDiffer means that the commands differ at some index.
@@ -138,6 +143,7 @@ func (c *comparer) isNeighbor(p *peer) bool {
 func (c *comparer) restored(index uint64) {
 	c.self.Epoch++
 	c.self.Passed = index
+	c.loaded = index
 	c.epochStart = c.serial
 	c.stored = max(c.stored, index)
 	c.inherited = 0
@@ -285,7 +291,12 @@ func (c *comparer) respond(requester machine.NodeID, request message) {
 			m.loose = append(m.loose, pair.Loose)
 		}
 	}
-	if !request.knowsLoose() || slices.Equal(m.loose, m.digests) {
+	switch {
+	case !request.knowsLoose():
+		m.loose = nil
+	case from < min(to, c.loaded):
+		m.loaded = c.loaded
+	case slices.Equal(m.loose, m.digests):
 		m.loose = nil
 	}
 	c.send(requester, m)
@@ -335,7 +346,10 @@ func (c *comparer) compareDigests(p *peer, m message) {
 		if resulthash.CommandsDiffer(digest.Exact, own.Exact) {
 			p.logsDiffer = true
 		}
-		p.first = cmp.Or(p.first, to)
+		if p.first == 0 {
+			p.first = to
+			p.firstIsLoaded = to <= c.loaded || m.mayBeLoaded(to)
+		}
 		p.latest = to
 		// Many of the following results differ too. One in each round is enough.
 		p.next = c.hashes.Last()

@@ -30,9 +30,12 @@ type message struct {
 	// the part of that range that its sender knows, divided into equal parts.
 	from, to uint64
 	digests  []uint64
-	// loose has the digests of the loose hashes. It is nil if it would equal digests, or if
-	// the recipient does not know them.
+	// loose has the digests of the loose hashes. It is nil if the recipient does not know
+	// them, and may be if it would equal digests.
 	loose []uint64
+	// loaded is the sender's comparer.loaded, if the digests cover results up to there, and
+	// the recipient knows loose hashes. Otherwise it is 0. Only a message with loose has it.
+	loaded uint64
 	// vote means that the range is one index at which two nodes are known to differ.
 	vote bool
 }
@@ -88,6 +91,16 @@ func (m *message) pair(i int) resulthash.Pair {
 	return resulthash.Pair{Exact: m.digests[i], Loose: m.looseDigests()[i]}
 }
 
+// mayBeLoaded reports whether the sender may have read the hash of a result from its disk,
+// instead of computing it.
+func (m *message) mayBeLoaded(index uint64) bool {
+	if !m.knowsLoose() {
+		// Such a release does not say. Its Passed is at least the index of its snapshot.
+		return index <= m.Passed
+	}
+	return index <= m.loaded
+}
+
 func (m *message) looseDigests() []uint64 {
 	if m.loose == nil {
 		return m.digests
@@ -104,6 +117,9 @@ func (m *message) encode() string {
 	b = wire.AppendString(b, m.State.Problem)
 	b = wire.AppendUintList(b, m.digests)
 	b = wire.AppendUints(b, m.loose...)
+	if m.loaded != 0 {
+		b = wire.AppendUints(b, m.loaded)
+	}
 	return string(b)
 }
 
@@ -129,6 +145,9 @@ func decode(text string) (message, error) {
 		for range m.digests {
 			m.loose = append(m.loose, r.Uvarint("a loose digest"))
 		}
+	}
+	if len(m.loose) > 0 && r.More() {
+		m.loaded = r.Uvarint("the last stored result")
 	}
 	m, err := wire.Finish(r, "replicated: note", m)
 	if err != nil {

@@ -76,8 +76,8 @@ func (m *Monitor) trySettle(first *firstComparison, due bool) (pending machine.N
 			// A node that is down must not keep the others from serving.
 		case p.first != 0 && p.first <= first.vouched:
 			// It is the peer that has changed since.
-		case p.first != 0 && p.first <= max(c.self.Passed, p.Passed):
-			// One of the results may be stored beside a snapshot, and so be of an earlier
+		case p.firstIsLoaded:
+			// One of the results was stored beside a snapshot, and so may be of an earlier
 			// build on both nodes. If a majority can decide, it does so before this expires.
 			if !expired {
 				pending = p.id

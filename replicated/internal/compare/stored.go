@@ -68,6 +68,7 @@ func (m *Monitor) AppendRecords(records []rsm.Record, saved, applied uint64) (_ 
 func (m *Monitor) LoadRecords(record func(uint32) (string, error), applied uint64) (last uint64, err error) {
 	c := m.comparer
 	c.self.Passed = applied
+	c.loaded = applied
 	err = c.hashes.Load(record, applied)
 	c.inherited = c.hashes.LastLoose()
 	return c.hashes.Last(), err

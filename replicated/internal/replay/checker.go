@@ -16,8 +16,13 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Manual is the section of the manual that the messages refer to.
-const Manual = `"Change a command" in docs/build/upgrades.md`
+// The sections of the manual that the messages refer to.
+const (
+	// Manual is about commands that cannot be decoded.
+	Manual = `"Change a command" in docs/build/upgrades.md`
+	// ResultManual is about commands that have another result.
+	ResultManual = `"A result that changes" in docs/build/upgrades.md`
+)
 
 // Refusal means that the application cannot decode a command that was executed.
 type Refusal struct {
@@ -335,7 +340,7 @@ func (r Report) difference() string {
 		return fmt.Sprintf("%v, so this node may differ from its peers: %s; see %s", &r.shown, r.remedy, Manual)
 	}
 	return fmt.Sprintf("%v, so the application has changed or is not deterministic: unless that is intended, %s; see %s",
-		&r.shown, r.remedy, Manual)
+		&r.shown, r.remedy, ResultManual)
 }
 
 func (r Report) skips() string {
