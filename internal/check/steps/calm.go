@@ -14,8 +14,9 @@ const (
 	// A target that promises no bound gets this many timeouts and events to
 	// come to rest.
 	restTimeouts, restEvents = 16, 600
-	// calmEvents ends the calm phase of any other target. It keeps a run
-	// below the 10 s after which the fuzzer kills a worker.
+	// calmEvents ends the calm phase of any other target, and an extension
+	// doubles it. It keeps a run below the 10 s after which the fuzzer kills a
+	// worker.
 	calmEvents = 6000
 )
 
@@ -31,14 +32,18 @@ type calm struct {
 	inFlight []explore.Envelope
 	// owed are the liveness properties that have not held since the start, or
 	// since the last new request.
-	owed     []explore.Property
-	requests []*newRequest
+	owed []explore.Property
+	// owedSince is the number of events before the states that count for owed.
+	owedSince int
+	// extension is zero unless the phase has been extended.
+	extension extension
+	requests  []*newRequest
 }
 
 // finish runs the calm phase. The wanted nodes stay partitioned, as far as the
 // target tolerates that.
 func (r *run) finish(wanted []machine.NodeID) {
-	owed := r.liveness()
+	owed := liveness(r.system)
 	if r.violation != nil || r.target.Timeouts < 0 || len(owed) == 0 && r.target.NewRequests == nil {
 		return
 	}
@@ -46,6 +51,7 @@ func (r *run) finish(wanted []machine.NodeID) {
 	r.limit = r.events + calmEvents
 	r.endFaults()
 	r.lose(wanted)
+	r.calm.owedSince = r.events
 	if r.target.Timeouts == 0 {
 		r.awaitRest()
 	} else {
@@ -53,8 +59,8 @@ func (r *run) finish(wanted []machine.NodeID) {
 	}
 }
 
-func (r *run) liveness() []explore.Property {
-	return slices.DeleteFunc(slices.Clone(r.system.Properties), func(p explore.Property) bool { return p.Kind != explore.Eventually })
+func liveness(system *explore.System) []explore.Property {
+	return slices.DeleteFunc(slices.Clone(system.Properties), func(p explore.Property) bool { return p.Kind != explore.Eventually })
 }
 
 // endFaults repairs everything. Messages that were held back are lost.
@@ -98,8 +104,11 @@ func (r *run) isLost(place int) bool { return r.calm != nil && r.hosts[place].si
 
 // view returns the state as liveness properties and clients see it: nobody can
 // tell a lost node from one that is down.
-func (r *run) view() *explore.World {
-	w := *r.world()
+func (r *run) view() *explore.World { return r.viewOf(r.world()) }
+
+// viewOf is like view, for any state of the calm phase.
+func (r *run) viewOf(state *explore.World) *explore.World {
+	w := *state
 	w.Nodes = slices.Clone(w.Nodes)
 	for place, n := range w.Nodes {
 		if r.isLost(place) {
@@ -116,9 +125,14 @@ func (r *run) isLive() bool {
 	if r.over() {
 		return false
 	}
+	r.noteHeld()
+	return len(r.calm.owed) == 0
+}
+
+// noteHeld notes that the properties which hold now are no longer owed.
+func (r *run) noteHeld() {
 	w := r.view()
 	r.calm.owed = slices.DeleteFunc(r.calm.owed, func(p explore.Property) bool { return p.Holds(w) == nil })
-	return len(r.calm.owed) == 0
 }
 
 func (r *run) calmTimeout() {
@@ -130,17 +144,23 @@ func (r *run) calmTimeout() {
 func (r *run) awaitProgress() {
 	for !r.progresses() && r.violation == nil {
 		switch {
+		case r.over() && r.deservesExtension():
+			r.extend()
 		case r.over():
 			r.giveUp()
 			return
-		case r.calm.timeouts < r.target.Timeouts:
+		case r.calm.timeouts-r.calm.extension.after < r.target.Timeouts:
 			r.calmTimeout()
 		case r.needsLostNodes():
 			r.heal(Step{})
 			r.calm.lost = nil
 			r.calm.timeouts = 0
+			r.calm.owedSince = r.events
+			r.calm.extension = extension{}
 		case r.isBusy():
 			// Messages are faster than timers, so the last timeout has not ended.
+		case r.deservesExtension():
+			r.extend()
 		default:
 			r.stallAfter(fmt.Sprintf("%d timeouts after the last fault", r.calm.timeouts))
 		}
@@ -163,20 +183,23 @@ func (r *run) isBusy() bool {
 // giveUp ends a calm phase that has used all its events. If that passed, a generous
 // bound or an endless exchange of messages would turn the check off in silence.
 func (r *run) giveUp() {
+	r.noteHeld() // isLive has not looked at the last state
 	if len(r.calm.owed) == 0 && r.unserved() == nil || r.needsLostNodes() {
 		return
 	}
 	r.stallAfter(fmt.Sprintf("%d events and %d timeouts after the last fault (if the protocol needs more events, make the system smaller)",
-		calmEvents, r.calm.timeouts))
+		r.events-r.calm.start, r.calm.timeouts))
 }
 
 // stallAfter fails the run for a property, or else for a request.
 func (r *run) stallAfter(when string) {
-	if len(r.calm.owed) > 0 {
-		r.stallOf(r.calm.owed[0], when)
-	} else {
+	if len(r.calm.owed) == 0 {
 		r.stalls(requestCompletes, fmt.Errorf("%s: %w", when, r.unserved()))
+		return
 	}
+	// A property that has come true in passing may be healthy, so blame another.
+	at := max(0, r.firstNeverTrue())
+	r.stallOf(r.calm.owed[at], when)
 }
 
 // progresses reports whether the properties have held, and new requests have

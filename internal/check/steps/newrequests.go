@@ -80,7 +80,8 @@ func (r *run) try(q *newRequest, offers []explore.Offer) {
 		}
 		q.attempts = append(q.attempts, o)
 		r.noteResults(step)
-		r.calm.owed = r.liveness()
+		r.calm.owed = liveness(r.system)
+		r.calm.owedSince = r.events
 		r.drain()
 		return
 	}

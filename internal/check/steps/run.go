@@ -99,6 +99,9 @@ func (r *run) do(place int, e explore.Event) *explore.Step {
 	if r.calm != nil {
 		r.noteResults(t.Step)
 	}
+	if r.calm != nil && r.calm.extension.granted {
+		r.noteHeld()
+	}
 	for _, sent := range t.Sends {
 		if to := r.system.Place(sent.To); to >= 0 {
 			r.send(to, sent)
