@@ -215,6 +215,51 @@ func TestAStallNamesALostMessage(t *testing.T) {
 	require.Regexp(t, "node 2 has never received .*hello.* from node 1", failure.Report())
 }
 
+func TestAStallDoesNotBlameAPeerThatHasResponded(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	// A message from Start has no event, so node 1 of these rings sends on a timer.
+	system := func() *explore.System {
+		s := plain.System(2, plain.Eventually("never", func([]lapper) bool { return false }))
+		s.Network = explore.Once
+		return s
+	}
+
+	guarded := system()
+	guarded.Guard = func(n *explore.Node, e explore.Event) bool { return n.ID != 1 || e.Kind != explore.Deliver }
+	failure, err := targetOf(guarded, 3).Run(Input{})
+	require.NoError(t, err)
+	report := failure.Report()
+	require.Regexp(t, "node 1 waits for the delivery of .*token.* from node 2, which the guard forbids", report)
+	require.NotContains(t, report, "silent")
+
+	// Node 1 sends once, node 2 responds, and the response is lost.
+	lossy := system()
+	r := begin(targetOf(lossy, 3), lossy)
+	r.fireAny(Step{})
+	r.turn(1, anyone, never)
+	r.delay(Step{})
+	lossy.Guard = func(_ *explore.Node, e explore.Event) bool { return e.Kind != explore.Fire }
+	r.finish(nil)
+	require.Regexp(t, "node 2, but has not received the .*token.* that it sent in event 2", r.waitsFor(0)[1])
+}
+
+func TestAStallNamesAForbiddenSync(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	s := withFalse(1)
+	s.Guard = func(_ *explore.Node, e explore.Event) bool { return e.Kind != explore.Persist }
+	failure, err := targetOf(s, 3).Run(Input{Steps: []Step{{Kind: Serve}}})
+	require.NoError(t, err)
+	require.Contains(t, failure.Report(), "node 1 waits for a sync of its disk, which the guard forbids")
+}
+
+// The name of a step can mislead: this protocol has no elections.
+func TestTheSummaryNamesNoSteps(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	failure, err := targetOf(callers(explore.Once), 3).Run(Input{Steps: []Step{{Kind: Elect}}})
+	require.NoError(t, err)
+	require.Regexp(t, `\nsystem: .*\nproperty: heard\npicture: .*$`, failure.Report())
+}
+
 func TestShrinkingAStallKeepsItsLoss(t *testing.T) {
 	failure := find(t, targetOf(callers(explore.Once), 0))
 	failure.Shrink(t.Context())

@@ -120,11 +120,7 @@ func (f *Failure) Report() string {
 	if f.System.Bounds != nil {
 		fmt.Fprintf(&b, " (%v)", f.System.Bounds)
 	}
-	b.WriteString("\nsteps, of which only the events above are needed:\n")
-	for _, s := range f.input.Steps {
-		fmt.Fprintf(&b, "  %v\n", s.Kind) // the events show what Node and Variant have selected
-	}
-	fmt.Fprintf(&b, "property: %s\n", f.Violation.Property)
+	fmt.Fprintf(&b, "\nproperty: %s\n", f.Violation.Property)
 	if path, err := f.draw(); err != nil {
 		fmt.Fprintf(&b, "cannot write the picture: %v", err)
 	} else {

@@ -122,14 +122,18 @@ func (r *run) waitsFor(place int) (all []string) {
 		}
 	}
 	if len(n.Unsynced) > 0 {
-		all = append(all, "its disk")
+		if r.system.Allows(n, explore.Event{Kind: explore.Persist, Node: n.ID}) {
+			all = append(all, "its disk")
+		} else {
+			all = append(all, "a sync of its disk, which the guard forbids")
+		}
 	}
 	if all == nil {
 		all = append(all, "a message or a request: it has no timer")
 	}
 	for _, peer := range r.system.Nodes {
-		if sent, at := r.lastUnanswered(n.ID, peer); at >= 0 && peer != n.ID {
-			all = append(all, fmt.Sprintf("node %d, which has been silent since it was sent %v in event %d", peer, sent, at+1))
+		if cause, waits := r.waitsForPeer(place, peer); waits {
+			all = append(all, cause)
 		}
 	}
 	for _, q := range r.calm.requests {
@@ -142,8 +146,49 @@ func (r *run) waitsFor(place int) (all []string) {
 	return all
 }
 
+// waitsForPeer returns what a node lacks from a peer, if anything.
+func (r *run) waitsForPeer(place int, peer machine.NodeID) (cause string, waits bool) {
+	if e, blocked := r.firstBlocked(place, peer); blocked {
+		return fmt.Sprintf("the delivery of %v from node %d, which the guard forbids", e.Message, peer), true
+	}
+	id := r.system.Nodes[place]
+	request, asked := r.lastUnanswered(id, peer)
+	if asked < 0 || peer == id {
+		return "", false
+	}
+	if response, sent := r.lastSent(peer, id); sent > asked {
+		return fmt.Sprintf("node %d, but has not received the %v that it sent in event %d", peer, response, sent+1), true
+	}
+	return fmt.Sprintf("node %d, which has been silent since it was sent %v in event %d", peer, request, asked+1), true
+}
+
+// firstBlocked returns the oldest message in flight from a peer whose delivery
+// the guard forbids. Later ones are often its retries.
+func (r *run) firstBlocked(place int, peer machine.NodeID) (explore.Envelope, bool) {
+	for _, e := range r.hosts[place].inFlight {
+		delivery := explore.Event{Kind: explore.Deliver, Node: e.To, Envelope: e}
+		if e.From == peer && !r.system.Allows(r.node(place), delivery) {
+			return e, true
+		}
+	}
+	return explore.Envelope{}, false
+}
+
+// lastSent returns the latest message from one node to another, and the index
+// of its event, or -1.
+func (r *run) lastSent(from, to machine.NodeID) (machine.Message, int) {
+	for i, t := range slices.Backward(r.violation.Run.Transitions) {
+		for _, e := range slices.Backward(t.Sends) {
+			if e.From == from && e.To == to {
+				return e.Message, i
+			}
+		}
+	}
+	return nil, -1
+}
+
 // lastUnanswered returns a node's latest message to a peer, and the index of its
-// event. The index is -1 if the peer has sent anything since. A response expects
+// event. The index is -1 if it has received from the peer since. A response expects
 // nothing, so it does not count.
 func (r *run) lastUnanswered(id, peer machine.NodeID) (last machine.Message, at int) {
 	at = -1
