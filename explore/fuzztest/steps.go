@@ -29,7 +29,8 @@ type Target struct {
 	// ElectionTimer names the timer that makes a node campaign, and is required
 	// with Leads. LeaderTimer names the timer, if any, that must fire at a
 	// follower before it votes. A timer's name is the result of its String
-	// method, or the argument of plain.Context.SetTimer.
+	// method, or the argument of plain.Context.SetTimer. The test logs a warning
+	// if no node sets a named timer in some random runs.
 	ElectionTimer, LeaderTimer string
 
 	// State has no effect. It used to guide the fuzzer, which found no more bugs
@@ -40,6 +41,9 @@ type Target struct {
 	// timeouts after the last fault, each liveness property must hold, and new
 	// requests must complete. In one timeout, every pending timer fires unless it is
 	// restarted first, and clocks advance by two units. Lost messages stay lost.
+	// A property that has held only while messages were in flight must hold again
+	// within as many further timeouts. A bound requires a liveness property or
+	// NewRequests.
 	//
 	// With 0, a run fails only if all faults have healed, nothing can happen any
 	// more, and a liveness property is false. A negative value skips the calm phase.
@@ -55,7 +59,8 @@ type Target struct {
 	// whose offers run out before that is not checked. It requires Timeouts.
 	NewRequests func(w *explore.World) []explore.Offer
 	// Completes reports whether a step of the node that has accepted a new request
-	// completes it. If it is nil, any reply to the request does.
+	// completes it. If it is nil, any reply to the request does. It requires
+	// NewRequests.
 	Completes func(machine.Request, *explore.Step) bool
 }
 
@@ -73,6 +78,13 @@ const shrinkTime = 3 * time.Second
 // of a picture in the temporary directory, and the command that replays it.
 func Steps(f *testing.F, target Target) {
 	f.Helper()
+	warnings, err := steps.Target(target).Review()
+	if err != nil {
+		f.Fatal(err)
+	}
+	for _, warning := range warnings {
+		f.Logf("warning: %s", warning)
+	}
 	feedback.NoMinimizing()
 	// The fuzzer saves a failing input unless it is a seed. The command that it
 	// prints for a saved one lacks the package.

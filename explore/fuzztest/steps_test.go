@@ -24,7 +24,7 @@ func (n *node) Timeout(*plain.Context, string) { n.won = true }
 
 func (n *node) Receive(*plain.Context, plain.ID, any) {}
 
-// FuzzWrongElection fails. It is the subject of the next test.
+// FuzzWrongElection fails. It is the subject of the next tests.
 func FuzzWrongElection(f *testing.F) {
 	if os.Getenv("WRONG_ELECTION") == "" {
 		f.Skip("TestThePrintedCommandRepeatsTheFailure runs it")
@@ -35,7 +35,26 @@ func FuzzWrongElection(f *testing.F) {
 	}
 	target.ElectionTimer = "campaign"
 	target.Leads = func(n *explore.Node) bool { return plain.State[node](n).won }
+	switch os.Getenv("WRONG_ELECTION") {
+	case "timer":
+		target.ElectionTimer = "campain"
+	case "bound":
+		target.Timeouts = 10
+	}
 	fuzztest.Steps(f, target)
+}
+
+func TestSettingsWithoutEffectAreReported(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // for the pictures
+	for mistake, want := range map[string]string{
+		"timer": `warning: the target's ElectionTimer is "campain"`,
+		"bound": "the target has Timeouts 10, but nothing that must happen",
+	} {
+		t.Setenv("WRONG_ELECTION", mistake)
+		output, err := exec.CommandContext(t.Context(), os.Args[0], "-test.run=FuzzWrongElection", "-test.failfast").CombinedOutput()
+		require.Error(t, err)
+		require.Contains(t, string(output), want)
+	}
 }
 
 func TestThePrintedCommandRepeatsTheFailure(t *testing.T) {

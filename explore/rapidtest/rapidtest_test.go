@@ -50,6 +50,7 @@ func (r *recorder) Error(args ...any)                 { r.Log(args...); r.failed
 func (r *recorder) Fail()                             { r.failed = true }
 func (r *recorder) Failed() bool                      { return r.failed }
 func (r *recorder) FailNow()                          { r.failed = true; runtime.Goexit() }
+func (r *recorder) Fatalf(format string, args ...any) { r.Logf(format, args...); r.FailNow() }
 
 // setFlag sets a flag for the rest of a test.
 func setFlag(t *testing.T, name, value string) {

@@ -16,6 +16,13 @@ import (
 // target's choices, and ends each run with the calm phase that checks liveness.
 func Steps(t rapid.TB, target fuzztest.Target) {
 	t.Helper()
+	warnings, err := steps.Target(target).Review()
+	if err != nil {
+		t.Fatalf("%v", err)
+	}
+	for _, warning := range warnings {
+		t.Logf("warning: %s", warning)
+	}
 	var last *steps.Failure // the one that rapid has shrunk
 	defer func() {          // rapid.Check does not return after a failure
 		if last != nil {

@@ -19,6 +19,28 @@ func target(bugs register.Bugs) fuzztest.Target {
 
 func TestStepsOfACorrectSystemPass(t *testing.T) { rapidtest.Steps(t, target(register.Bugs{})) }
 
+func TestStepsWarnOfATimerThatNoNodeSets(t *testing.T) {
+	setFlag(t, "rapid.checks", "1")
+	misspelled := target(register.Bugs{})
+	misspelled.LeaderTimer = "resnd"
+	r := &recorder{TB: t}
+	rapidtest.Steps(r, misspelled)
+	require.False(t, r.failed)
+	require.Contains(t, strings.Join(r.lines, "\n"), `warning: the target's LeaderTimer is "resnd"`)
+}
+
+func TestStepsRefuseABoundForNothing(t *testing.T) {
+	safetyOnly := system(register.Bugs{})
+	safetyOnly.Properties = nil
+	bounded := fuzztest.Target{Timeouts: 10, System: func(func(int) int) (*explore.System, error) { return safetyOnly, nil }}
+	r := &recorder{TB: t}
+	var running sync.WaitGroup
+	running.Go(func() { rapidtest.Steps(r, bounded) })
+	running.Wait()
+	require.True(t, r.failed)
+	require.Contains(t, strings.Join(r.lines, "\n"), "add an Eventually property")
+}
+
 func TestStepsFindABug(t *testing.T) {
 	t.Chdir(t.TempDir()) // where rapid writes the failure
 	t.Setenv("TMPDIR", t.TempDir())

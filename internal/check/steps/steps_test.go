@@ -140,6 +140,7 @@ func TestWrongTargets(t *testing.T) {
 		"choose(0)":           choosing(nil, 0),
 		"choose(257)":         choosing(nil, 257),
 		"set it to a bound":   {System: choosing(nil).System, NewRequests: func(*explore.World) []explore.Offer { return nil }},
+		"but no NewRequests":  {System: choosing(nil).System, Completes: replies},
 		"more than 64 bits":   choosing(nil, 256, 256, 256, 256, 256, 256, 256, 256, 2),
 		"returns no nodes":    choosing(nil, 256, 256, 256, 256, 256, 256, 256, 256, 1),
 		"System: broken":      choosing(errors.New("broken")),

@@ -58,14 +58,23 @@ func (t Target) Trace(in Input, refused func(*explore.Node, machine.Op)) (Trace,
 
 // Build returns the system that the choices select.
 func (t Target) Build(choices uint64) (*explore.System, error) {
+	system, _, err := t.build(choices)
+	return system, err
+}
+
+// build also returns how many bits of the choices the target has used.
+func (t Target) build(choices uint64) (_ *explore.System, used int, _ error) {
 	if t.System == nil {
-		return nil, errors.New("the target has no System")
+		return nil, 0, errors.New("the target has no System")
 	}
 	if (t.Leads == nil) != (t.ElectionTimer == "") {
-		return nil, errors.New("the target has only one of Leads and ElectionTimer: set both or neither")
+		return nil, 0, errors.New("the target has only one of Leads and ElectionTimer: set both or neither")
 	}
 	if t.Timeouts <= 0 && (t.Tolerates != nil || t.NewRequests != nil) {
-		return nil, fmt.Errorf("the target has Tolerates or NewRequests, but Timeouts is %d: set it to a bound such as 20", t.Timeouts)
+		return nil, 0, fmt.Errorf("the target has Tolerates or NewRequests, but Timeouts is %d: set it to a bound such as 20", t.Timeouts)
+	}
+	if t.Completes != nil && t.NewRequests == nil {
+		return nil, 0, errors.New("the target has Completes, but no NewRequests that could complete: set NewRequests, or remove Completes")
 	}
 	var misuse error
 	left := 64
@@ -82,12 +91,12 @@ func (t Target) Build(choices uint64) (*explore.System, error) {
 		return choice
 	})
 	if err = errors.Join(misuse, err); err != nil {
-		return nil, fmt.Errorf("the target's System: %w", err)
+		return nil, 0, fmt.Errorf("the target's System: %w", err)
 	}
 	if system == nil || len(system.Nodes) == 0 {
-		return nil, errors.New("the target's System returns no nodes")
+		return nil, 0, errors.New("the target's System returns no nodes")
 	}
-	return system, nil
+	return system, 64 - left, nil
 }
 
 // playToEnd takes the steps, and then runs the calm phase.
