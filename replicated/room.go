@@ -34,8 +34,10 @@ func (n *Node) newRoomGuard() *room.Guard {
 		ElectionTimeout: n.config.ElectionTimeout,
 		Majority:        sparesFollowers(n.log.Codec()), // those are Raft and Multi-Paxos
 		Connected:       func(id machine.NodeID) bool { return n.host.Peer(id).Connected },
-		HandOver:        func(ctx context.Context) bool { return n.handover.ToRoomier(ctx) }, // which is created later
 		Compact:         n.compactForRoom,
+		HandOver: func(ctx context.Context, lacking map[machine.NodeID]string) bool {
+			return n.handover.ToRoomier(ctx, lacking) // which is created later
+		},
 	})
 }
 
@@ -122,8 +124,12 @@ func (n *Node) explainLag(err error) error {
 // roomyAppliedBy is handover.Config.RoomyAppliedBy.
 func (n *Node) roomyAppliedBy(id machine.NodeID) uint64 {
 	s, err := n.statusOf(id)
-	// Replicas fill together, so a node that only lacks its next segment is full soon.
-	if err != nil || s.Paused || s.Log.Problem != "" || s.StoreFull {
+	if err != nil || s.Paused || s.Log.Full || s.StoreFull {
+		return 0
+	}
+	// A node that only lacks the space for its next segment can lead: it may have half of
+	// the current one left. Without a remedy, it will stop at the end of that segment.
+	if s.Log.Problem != "" && s.Log.Remedy == "" {
 		return 0
 	}
 	return s.Applied

@@ -136,8 +136,10 @@ func TestAllDisksFill(t *testing.T) {
 		defer func() { require.NoError(c, client.Close()) }()
 		require.NoError(c, c.add(client))
 
+		changes := c.status(1).LeaderChanges
 		c.fill(allThree...)
 		_ = c.addUntilRefused(c.Node(leader))
+		leader = c.Leader() // the first leader's log may have been full one command before the others
 		time.Sleep(5 * time.Minute)
 		require.Equal(c, leader, c.Leader())
 		_ = c.addUntilRefused(client)
@@ -147,6 +149,7 @@ func TestAllDisksFill(t *testing.T) {
 			require.Contains(c, c.problems(id), "no space left on device")
 			require.NoError(c, c.Node(id).Ready(limited(c.T, time.Second)))
 		}
+		require.LessOrEqual(c, c.status(1).LeaderChanges, changes+1)
 		// The logs differ by a few bytes, so the refusals may begin before the last one is full.
 		require.Regexp(c, "the log is full|writes are refused", c.problems(leader))
 		value, err := client.Query(limited(c.T, time.Second), "")

@@ -29,7 +29,7 @@ type Config struct {
 	// AppliedBy requests that of another member. It returns 0 if that member does not
 	// respond or is paused.
 	AppliedBy func(machine.NodeID) uint64
-	// RoomyAppliedBy is AppliedBy, but also returns 0 if that member lacks disk space.
+	// RoomyAppliedBy is AppliedBy, but also returns 0 if that member's log is full.
 	RoomyAppliedBy func(machine.NodeID) uint64
 }
 
@@ -74,8 +74,16 @@ func (h *Handover) ToFaster(ctx context.Context, committed uint64) {
 
 // ToRoomier transfers leadership to a voter that confirms that it has room, and reports
 // whether it has. Without such a voter, this node stays the leader, and serves reads.
-func (h *Handover) ToRoomier(ctx context.Context) bool {
-	best, _ := h.fastestVoter(h.config.RoomyAppliedBy)
+//
+// It skips the voters in lacking, which have no room for the command that this node has
+// refused. They would pass leadership back.
+func (h *Handover) ToRoomier(ctx context.Context, lacking map[machine.NodeID]string) bool {
+	best, _ := h.fastestVoter(func(id machine.NodeID) uint64 {
+		if lacking[id] != "" {
+			return 0
+		}
+		return h.config.RoomyAppliedBy(id)
+	})
 	if best == 0 {
 		return false
 	}

@@ -3,7 +3,9 @@
 //
 // The leader refuses a command if its own log is full, or if the voters with room for it
 // are no quorum. A refusal is final, unless the leader is about to hand over to a voter
-// with room.
+// with room. It does so only if that voter and a quorum have room for the command, so
+// leadership does not circle among nodes that all fill up.
+//
 // Entries without data for the application may use the logs' reserves, because reads wait
 // for some of them.
 package room
@@ -53,7 +55,8 @@ type Config struct {
 	Majority  bool
 	Connected func(machine.NodeID) bool
 	// HandOver transfers leadership to a voter with room, and reports whether it has.
-	HandOver func(context.Context) bool
+	// lacking is a result of Host.AdmitAtPeers.
+	HandOver func(ctx context.Context, lacking map[machine.NodeID]string) bool
 	// Compact takes a snapshot, if that may shorten the log.
 	Compact func() error
 }
@@ -105,12 +108,17 @@ func (g *Guard) Refuses(entries []string) (_ rsm.Outcome, refused bool) {
 	if own == nil {
 		own = host.AdmitCommand(bytes)
 	}
-	switch {
-	case own == nil:
+	if own == nil {
 		return rsm.Outcome{}, false
-	case !g.config.Majority:
+	}
+	if !g.config.Majority {
 		return rsm.Outcome{}, false // the log stalls in the end, and another member takes over
-	case g.handsOver():
+	}
+	// The first count may have included this node. No other leader could count it.
+	if why := g.lacksQuorum(v, own, peers); why != "" {
+		return proposal.LogFull(why), true
+	}
+	if g.handsOver(peers) {
 		return rsm.Outcome{Kind: rsm.NotApplied}, true // the session retries
 	}
 	return proposal.LogFull(describe(v.Self, own.Error())), true
@@ -163,20 +171,20 @@ func describe(id machine.NodeID, cause string) string { return fmt.Sprintf("node
 
 // handsOver starts a search for another leader if one is due, and reports whether a
 // command should wait for its result. Only a command starts it, so a quiet group stays quiet.
-func (g *Guard) handsOver() bool {
+func (g *Guard) handsOver(lacking map[machine.NodeID]string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	sinceFailure := g.rt.Since(g.failed)
 	if !g.searching && sinceFailure >= g.config.ElectionTimeout && g.config.Life.BeginTask() {
 		g.searching = true
-		g.rt.Go(g.search)
+		g.rt.Go(func() { g.search(lacking) })
 	}
 	return sinceFailure >= finalTimeouts*g.config.ElectionTimeout
 }
 
-func (g *Guard) search() {
+func (g *Guard) search(lacking map[machine.NodeID]string) {
 	defer g.config.Life.EndTask()
-	done := g.config.HandOver(g.config.Life.Running())
+	done := g.config.HandOver(g.config.Life.Running(), lacking)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.searching = false
