@@ -398,6 +398,34 @@ func TestASnapshotThatLacksSpaceIsReportedAndRetried(t *testing.T) {
 	})
 }
 
+func TestASnapshotThatWasNotDueIsReportedAndRetriedToo(t *testing.T) {
+	for name, cause := range map[string]func(*filling){
+		"on request": func(c *filling) {
+			require.ErrorContains(c, c.Node(1).Compact(), "no space left on device; a snapshot needs room")
+		},
+		"for a full log": func(c *filling) {
+			c.fill(allThree...)
+			_ = c.addUntilRefused(c.Node(1))
+			time.Sleep(2 * time.Second)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runFilling(t, nil, func(c *filling) {
+				c.fill(1)
+				cause(c)
+				require.Regexp(c, "until a snapshot succeeds.*free space", c.problems(1))
+				time.Sleep(5 * time.Minute)
+				require.Contains(c, c.problems(1), "until a snapshot succeeds")
+
+				c.Disk(1).Limit(0)
+				time.Sleep(20 * time.Second)
+				require.NotContains(c, c.problems(1), "snapshot")
+				require.Positive(c, c.status(1).Snapshot)
+			})
+		})
+	}
+}
+
 // noDescriptors is a directory in which no snapshot can be opened while lacking is set.
 type noDescriptors struct {
 	disk.Folder

@@ -1,10 +1,13 @@
 package snapshot
 
 import (
+	"cmp"
 	"errors"
 	"io"
+	"io/fs"
 	"log/slog"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -84,6 +87,7 @@ type node struct {
 	log        replog.State
 	installed  int
 	failures   int           // of the next writes
+	cause      error         // of those failures, or nil for rsm.ErrSnapshot
 	delay      time.Duration // of each write
 	sleeps     []time.Duration
 	background sched.WaitGroup
@@ -126,7 +130,7 @@ func newTaker(t *testing.T, committed uint64) (*Taker, *node) {
 			time.Sleep(n.delay) // virtual
 			if n.failures > 0 {
 				n.failures--
-				return errors.Join(rsm.ErrSnapshot, s.Close())
+				return errors.Join(cmp.Or(n.cause, rsm.ErrSnapshot), s.Close())
 			}
 			_, err := s.WriteTo(w)
 			return err
@@ -202,6 +206,33 @@ func TestAFailedSnapshotIsRetried(t *testing.T) {
 	require.Equal(t, 1, n.installed)
 	require.Nil(t, taker.Failure())
 	require.False(t, taker.Busy())
+}
+
+func TestARequestedSnapshotIsRetriedOnlyIfTheDiskHasFailed(t *testing.T) {
+	for cause, retried := range map[error]bool{
+		syscall.ENOSPC: true,
+		&fs.PathError{Op: "open", Path: "1.part", Err: fs.ErrPermission}: true,
+		rsm.ErrSnapshot: false,
+	} {
+		taker, n := newTaker(t, 2)
+		var log strings.Builder
+		taker.config.Logger = slog.New(slog.NewTextHandler(&log, nil))
+		resume := make(chan struct{})
+		taker.config.Sleep = func(time.Duration) bool {
+			<-resume
+			return true
+		}
+		n.failures = 1
+		n.cause = cause
+		require.ErrorIs(t, taker.CompactNow(), cause)
+		require.Equal(t, retried, taker.Failure() != nil, cause)
+
+		close(resume)
+		n.background.Wait(nil)
+		require.Equal(t, retried, strings.Contains(log.String(), "WARN msg=\"snapshot failed"), cause)
+		require.Equal(t, retried, n.installed == 1, cause)
+		require.Nil(t, taker.Failure())
+	}
 }
 
 func TestASnapshotIsNotAheadOfTheCommitIndex(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -58,7 +59,7 @@ type Taker struct {
 	last atomic.Pointer[cost]
 	// busy means that a snapshot or a checkpoint is being written.
 	busy atomic.Bool
-	// failure reports that the application's snapshot is being retried.
+	// failure reports that a snapshot is being retried.
 	failure atomic.Pointer[string]
 }
 
@@ -81,7 +82,7 @@ func (t *Taker) Busy() bool { return t.busy.Load() }
 // LastSize returns the size of the last snapshot, or 0.
 func (t *Taker) LastSize() int64 { return t.last.Load().bytes }
 
-// Failure returns why the application's snapshot is being retried, or nil.
+// Failure returns why a snapshot is being retried, or nil.
 func (t *Taker) Failure() *string { return t.failure.Load() }
 
 // Restored records that the state was replaced by a snapshot of index, which has size
@@ -141,19 +142,43 @@ func (t *Taker) finish(state captured) {
 	if t.covered(state.Index()) {
 		return
 	}
-	t.last.Store(&cost{bytes: t.LastSize(), failed: true})
-	t.config.Logger.Warn("snapshot failed, so the log keeps growing", "error", err)
-	if errors.Is(err, rsm.ErrSnapshot) || shortage.Is(err) {
-		t.retry(state.Index(), err)
+	t.noteFailure(err)
+	if errors.Is(err, rsm.ErrSnapshot) || isOfDisk(err) {
+		t.beginRetries(state.Index(), err)
 	}
 }
 
-// retry takes snapshots until the log has one that covers index.
-func (t *Taker) retry(index uint64, why error) {
-	failure := fmt.Sprintf("the log keeps growing until a snapshot succeeds: %v", why)
+// isOfDisk reports whether the file of a snapshot could not be stored.
+func isOfDisk(err error) bool {
+	var ofFile *fs.PathError
+	return shortage.Is(err) || errors.As(err, &ofFile)
+}
+
+// withRemedy adds to the error of a snapshot what ends a lack of space.
+func withRemedy(err error) error {
+	if !shortage.OfSpace(err) {
+		return err
+	}
+	return fmt.Errorf("%w; a snapshot needs room for the whole state: %s", err, shortage.Remedy(err))
+}
+
+// noteFailure logs a failed snapshot, and prevents early ones.
+func (t *Taker) noteFailure(err error) {
+	t.last.Store(&cost{bytes: t.LastSize(), failed: true})
+	t.config.Logger.Warn("snapshot failed, so the log keeps growing", "group", t.config.GroupID, "error", withRemedy(err))
+}
+
+// beginRetries reports a failure from now on, until the log has a snapshot that covers index.
+func (t *Taker) beginRetries(index uint64, why error) {
+	failure := fmt.Sprintf("the log keeps growing until a snapshot succeeds: %v", withRemedy(why))
 	if !t.failure.CompareAndSwap(nil, &failure) {
 		return // another goroutine retries
 	}
+	t.config.Background.Go(t.rt, func() { t.retry(index) })
+}
+
+// retry takes snapshots until the log has one that covers index.
+func (t *Taker) retry(index uint64) {
 	defer t.failure.Store(nil)
 	for attempt := 0; !t.covered(index); attempt++ {
 		if !t.config.Sleep(t.config.ElectionTimeout << min(attempt, maxRetryShift)) {
@@ -163,7 +188,7 @@ func (t *Taker) retry(index uint64, why error) {
 		if t.covered(index) {
 			return
 		}
-		if err := t.CompactNow(); err != nil {
+		if _, err := t.takeUnlessBusy(); err != nil {
 			t.config.Logger.Warn("snapshot failed again", "group", t.config.GroupID, "error", err)
 		}
 	}
@@ -176,13 +201,28 @@ func (t *Taker) covered(index uint64) bool {
 	return log.Snapshot.Index >= min(index, log.Committed)
 }
 
-// CompactNow takes a snapshot, unless one is being written.
+// CompactNow takes a snapshot, unless one is being written. If the disk cannot store it,
+// Failure reports that until a retry succeeds, because the next one that is due would
+// fail too. Other errors concern only the caller: an application may decline a snapshot
+// that is not due.
 func (t *Taker) CompactNow() error {
+	index, err := t.takeUnlessBusy()
+	if isOfDisk(err) && !t.covered(index) {
+		t.noteFailure(err)
+		t.beginRetries(index, err)
+	}
+	return withRemedy(err)
+}
+
+// takeUnlessBusy makes one attempt, and returns the index of the state that it has captured.
+func (t *Taker) takeUnlessBusy() (uint64, error) {
 	if !t.TryAcquire() {
-		return nil
+		return 0, nil
 	}
 	defer t.Release()
-	return t.Take()
+	state := t.capture()
+	err := t.save(state)
+	return state.Index(), err
 }
 
 // Take takes a snapshot. The caller has the turn.
