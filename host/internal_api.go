@@ -53,9 +53,11 @@ func (a internalAPI) AdmitReserved(bytes int) error {
 
 func (a internalAPI) FullPeers() map[machine.NodeID]string { return a.host.room.FullPeers() }
 
-func (a internalAPI) AdmitAtPeers(bytes int) map[machine.NodeID]string {
-	return a.host.room.AdmitAtPeers(bytes)
+func (a internalAPI) PeersWithoutRoom(bytes int) map[machine.NodeID]string {
+	return a.host.room.PeersWithoutRoom(bytes)
 }
+
+func (a internalAPI) SpendAtPeers(bytes int) { a.host.room.SpendAtPeers(bytes) }
 
 func (a internalAPI) LogDeclined() error { return a.host.log.Declined(private.Key{}) }
 

@@ -89,7 +89,7 @@ func (n *Node) checkRoom() {
 // nearly so, so that a command may fail with [ErrLogFull].
 func (n *Node) LacksRoom(private.Key) bool {
 	host := n.roomHost()
-	return host.LogFull() != nil || n.host.Log().Ahead != nil || host.AdmitAtPeers(math.MaxInt) != nil
+	return host.LogFull() != nil || n.host.Log().Ahead != nil || host.PeersWithoutRoom(math.MaxInt) != nil
 }
 
 // Unstored lets a full follower acknowledge entries that the leader sends again.

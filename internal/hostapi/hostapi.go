@@ -63,9 +63,12 @@ type Host interface {
 	// nil. Release 6 announces nothing.
 	FullPeers() map[machine.NodeID]string
 
-	// AdmitAtPeers is FullPeers, and also returns the peers that have no room for commands
-	// of this size. It counts the bytes against the room of the others.
-	AdmitAtPeers(bytes int) map[machine.NodeID]string
+	// PeersWithoutRoom is FullPeers, and also returns the peers that have no room for commands
+	// of this size.
+	PeersWithoutRoom(bytes int) map[machine.NodeID]string
+
+	// SpendAtPeers counts admitted commands against the room that the peers have announced.
+	SpendAtPeers(bytes int)
 
 	// LogDeclined is Declined of the host's wal.Log.
 	LogDeclined() error

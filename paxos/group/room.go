@@ -20,7 +20,16 @@ func (r *Register[T]) checkRoom(ctx context.Context, bytes int) error {
 	if err := admission.CheckRoom(r.host, bytes); err != nil {
 		return err
 	}
-	full := r.host.Internal(private.Key{}).AdmitAtPeers(bytes)
+	peers := r.host.Internal(private.Key{})
+	if err := r.checkQuorum(ctx, peers.PeersWithoutRoom(bytes)); err != nil {
+		return err
+	}
+	peers.SpendAtPeers(bytes)
+	return nil
+}
+
+// checkQuorum returns an error if the nodes that are not full are no quorum.
+func (r *Register[T]) checkQuorum(ctx context.Context, full map[machine.NodeID]string) error {
 	if full == nil {
 		return nil
 	}

@@ -108,6 +108,10 @@ func TestALargeCommandMovesLeadershipOnlyIfAQuorumHasRoomForIt(t *testing.T) {
 	large := strings.Repeat("0", 280_000) + "1" // it fits only into the rest of a segment of 500 KiB
 	t.Run("a majority has room", func(t *testing.T) {
 		runUneven(t, []int64{400, 400, 500, 500, 500}, func(c *filling) {
+			// The session retries several times during the transfer.
+			for id := machine.NodeID(2); id <= 5; id++ {
+				c.Network.Delay(replicatedtest.Host(1), replicatedtest.Host(id), 20*time.Millisecond, 20*time.Millisecond)
+			}
 			before := c.status(1).LeaderChanges
 			_, err := c.Node(1).Do(limited(c.T, 10*time.Second), large)
 			require.NoError(c, err)

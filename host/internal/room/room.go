@@ -150,12 +150,11 @@ func (r *Reporter) Receive(from machine.NodeID, room control.Room) {
 }
 
 // FullPeers returns the causes of the peers whose logs are full, or nil.
-func (r *Reporter) FullPeers() map[machine.NodeID]string { return r.AdmitAtPeers(0) }
+func (r *Reporter) FullPeers() map[machine.NodeID]string { return r.PeersWithoutRoom(0) }
 
-// AdmitAtPeers returns the causes of the peers that are full or have no room for commands of
-// this size, or nil. It counts the bytes against the room of the others, because a burst of
-// commands can use that up before their next announcement.
-func (r *Reporter) AdmitAtPeers(bytes int) map[machine.NodeID]string {
+// PeersWithoutRoom returns the causes of the peers that are full or have no room for commands
+// of this size, or nil.
+func (r *Reporter) PeersWithoutRoom(bytes int) map[machine.NodeID]string {
 	if !r.anyShort.Load() {
 		return nil
 	}
@@ -164,8 +163,7 @@ func (r *Reporter) AdmitAtPeers(bytes int) map[machine.NodeID]string {
 	r.expire()
 	var causes map[machine.NodeID]string
 	for id, a := range r.short { // the order does not matter
-		if a.Full == "" && a.Left >= int64(bytes) {
-			a.Left -= int64(bytes)
+		if a.fits(bytes) {
 			continue
 		}
 		if causes == nil {
@@ -175,6 +173,23 @@ func (r *Reporter) AdmitAtPeers(bytes int) map[machine.NodeID]string {
 	}
 	return causes
 }
+
+// SpendAtPeers counts admitted commands against the room of the peers that can store them,
+// because a burst of commands can use that up before their next announcement.
+func (r *Reporter) SpendAtPeers(bytes int) {
+	if !r.anyShort.Load() {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, a := range r.short { // the order does not matter
+		if a.fits(bytes) {
+			a.Left -= int64(bytes)
+		}
+	}
+}
+
+func (a *announcement) fits(bytes int) bool { return a.Full == "" && a.Left >= int64(bytes) }
 
 // expire forgets the announcements that were not repeated. mu is held.
 func (r *Reporter) expire() {

@@ -38,7 +38,8 @@ type Host interface {
 	AdmitCommand(bytes int) error
 	AdmitReserved(bytes int) error
 	FullPeers() map[machine.NodeID]string
-	AdmitAtPeers(bytes int) map[machine.NodeID]string
+	PeersWithoutRoom(bytes int) map[machine.NodeID]string
+	SpendAtPeers(bytes int)
 }
 
 // Config connects a Guard to its node.
@@ -55,7 +56,7 @@ type Config struct {
 	Majority  bool
 	Connected func(machine.NodeID) bool
 	// HandOver transfers leadership to a voter with room, and reports whether it has.
-	// lacking is a result of Host.AdmitAtPeers.
+	// lacking is a result of Host.PeersWithoutRoom.
 	HandOver func(ctx context.Context, lacking map[machine.NodeID]string) bool
 	// Compact takes a snapshot, if that may shorten the log.
 	Compact func() error
@@ -81,13 +82,22 @@ func New(rt *sched.Scheduler, c Config) *Guard { return &Guard{rt: rt, config: c
 // Refuses reports whether the log must not get these entries, and with which outcome. It
 // does not block. Without a shortage, it takes no lock.
 func (g *Guard) Refuses(entries []string) (_ rsm.Outcome, refused bool) {
-	host := g.config.Host
 	bytes := 0
 	for _, e := range entries {
 		bytes += len(e)
 	}
+	outcome, refused := g.refuses(entries, bytes)
+	if !refused {
+		// Only now, or the retry of a refused command would find its own room taken.
+		g.config.Host.SpendAtPeers(bytes)
+	}
+	return outcome, refused
+}
+
+func (g *Guard) refuses(entries []string, bytes int) (_ rsm.Outcome, refused bool) {
+	host := g.config.Host
 	own := host.LogFull()
-	peers := host.AdmitAtPeers(bytes)
+	peers := host.PeersWithoutRoom(bytes)
 	if own == nil && peers == nil {
 		own = host.AdmitCommand(bytes) // a large command may not fit although the log is not full
 		if own == nil {
