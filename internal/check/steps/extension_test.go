@@ -123,3 +123,13 @@ func TestAPropertyThatHoldsAfterTheLastEventIsNotViolated(t *testing.T) {
 	require.NoError(t, err)
 	require.Nil(t, failure)
 }
+
+func TestAFlushThatIsDueAtTheLimitRemainsDue(t *testing.T) {
+	s := ring[relay](nil)
+	r := begin(targetOf(s, 10), s)
+	r.hosts[0].unflushed = true
+	r.limit = r.events
+
+	require.Nil(t, r.next(0, anyone))
+	require.True(t, r.hosts[0].unflushed)
+}

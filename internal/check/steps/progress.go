@@ -122,7 +122,8 @@ func (r *run) next(place, from int) *explore.Step {
 	if step == nil && !h.stalled && !h.jammed && len(r.node(place).Unsynced) > 0 {
 		step = r.do(place, explore.Event{Kind: explore.Persist})
 	}
-	if step == nil && h.unflushed {
+	// A run that is over may get an extension, which then still needs the flush.
+	if step == nil && h.unflushed && !r.over() {
 		step = r.do(place, explore.Event{Kind: explore.Flush})
 		h.unflushed = false
 	}
