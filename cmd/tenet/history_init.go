@@ -12,11 +12,13 @@ import (
 // "old", and may have "5". The shell removes the quotes of --init "old", so the functions
 // of this file decide which of the two the user means.
 
-// spellInitAs reads a word of --init as text if the history has that text, and not the
-// word's own value.
+// spellInitAs reads a word of --init as text if the history has that text, and no value of
+// the word's kind. So a log that has the key "0" and counts in numbers keeps --init 0.
 func (f *modelFlags) spellInitAs(h *history.History, r *report) {
 	f.spellInit(r, func(word history.Value) bool {
-		return !mentions(h, word) && mentions(h, history.String(word.String()))
+		text := history.String(word.String())
+		hasText := mentions(h, func(v history.Value) bool { return v == text })
+		return hasText && !mentions(h, func(v history.Value) bool { return v.Kind() == word.Kind() })
 	})
 }
 
@@ -69,19 +71,19 @@ func withText(v history.Value, isText func(word history.Value) bool) history.Val
 	return v
 }
 
-// mentions reports whether a word occurs in an operation.
-func mentions(h *history.History, word history.Value) bool {
+// mentions reports whether a word in the argument or the result of an operation matches.
+func mentions(h *history.History, matches func(word history.Value) bool) bool {
 	return slices.ContainsFunc(h.Operations, func(op history.Operation) bool {
-		return hasWord(op.Key, word) || hasWord(op.Input, word) || hasWord(op.Output, word)
+		return hasWord(op.Input, matches) || hasWord(op.Output, matches)
 	})
 }
 
-func hasWord(v, word history.Value) bool {
+func hasWord(v history.Value, matches func(word history.Value) bool) bool {
 	switch v.Kind() {
 	case history.KindList, history.KindSet:
-		return slices.ContainsFunc(v.Elems(), func(element history.Value) bool { return hasWord(element, word) })
+		return slices.ContainsFunc(v.Elems(), func(element history.Value) bool { return hasWord(element, matches) })
 	case history.KindMap:
-		return slices.ContainsFunc(v.Entries(), func(e history.Entry) bool { return hasWord(e.Key, word) || hasWord(e.Value, word) })
+		return slices.ContainsFunc(v.Entries(), func(e history.Entry) bool { return hasWord(e.Key, matches) || hasWord(e.Value, matches) })
 	}
-	return v == word
+	return matches(v)
 }
