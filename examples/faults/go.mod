@@ -9,9 +9,9 @@ require (
 	github.com/hashicorp/raft-wal v0.4.1
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270105213336-c1e45b302f5e
-	github.com/tenet-go/tenet/compat/raft v0.0.0-20270105213336-c1e45b302f5e
-	github.com/tenet-go/tenet/replicated/hashicorp v0.0.0-20270105213336-c1e45b302f5e
+	github.com/tenet-go/tenet v0.0.0-20270105213945-2615b04b7bd6
+	github.com/tenet-go/tenet/compat/raft v0.0.0-20270105213945-2615b04b7bd6
+	github.com/tenet-go/tenet/replicated/hashicorp v0.0.0-20270105213945-2615b04b7bd6
 	go.etcd.io/etcd/client/v3 v3.7.4
 	go.uber.org/zap v1.27.1
 )
