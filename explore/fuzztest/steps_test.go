@@ -37,7 +37,7 @@ func FuzzWrongElection(f *testing.F) {
 	target.Leads = func(n *explore.Node) bool { return plain.State[node](n).won }
 	switch os.Getenv("WRONG_ELECTION") {
 	case "timer":
-		target.ElectionTimer = "campain"
+		target.ElectionTimer = "candidacy"
 	case "bound":
 		target.Timeouts = 10
 	}
@@ -47,7 +47,7 @@ func FuzzWrongElection(f *testing.F) {
 func TestSettingsWithoutEffectAreReported(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir()) // for the pictures
 	for mistake, want := range map[string]string{
-		"timer": `warning: the target's ElectionTimer is "campain"`,
+		"timer": `warning: the target's ElectionTimer is "candidacy"`,
 		"bound": "the target has Timeouts 10, but nothing that must happen",
 	} {
 		t.Setenv("WRONG_ELECTION", mistake)

@@ -47,7 +47,7 @@ func TestReview(t *testing.T) {
 		"half of many choices":    {target: bounded(func(c func(int) int) bool { return c(256)+c(256) > 255 })},
 		"too many choices to try": {target: bounded(func(c func(int) int) bool { return c(256)+c(256) < 0 }), warning: "nothing had to happen"},
 		"the timers are right":    {target: named("election", "leader")},
-		"a wrong ElectionTimer":   {target: named("elction", ""), warning: `ElectionTimer is "elction"`},
+		"a wrong ElectionTimer":   {target: named("ballot", ""), warning: `ElectionTimer is "ballot"`},
 		"a wrong LeaderTimer":     {target: named("election", "lead"), warning: `such as ["election" "leader"]`},
 		"no timer at all":         {target: timerless, warning: "they have set none"},
 		"Run has the error":       {target: Target{Timeouts: 10}},
