@@ -1,4 +1,4 @@
-package guard
+package guard_test
 
 import (
 	"io"
@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/guard"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -21,18 +22,18 @@ func (idle) Restore(io.Reader) error     { return nil }
 
 func TestAPanicFailsASimulation(t *testing.T) {
 	err := sched.New(1).Run(func(rt *sched.Scheduler) {
-		_ = New(rt, Config{}).Try(Query, func() error { panic("boom") })
+		_ = guard.New(rt, guard.Config{}).Try(guard.Query, func() error { panic("boom") })
 	})
 	require.ErrorIs(t, err, sched.ErrPanic)
 }
 
 func TestApplyAllocatesNothing(t *testing.T) {
-	app := New(nil, Config{}).StateMachine(idle{})
+	app := guard.New(nil, guard.Config{}).StateMachine(idle{})
 	require.Zero(t, testing.AllocsPerRun(100, func() { app.Apply(1, "command") }))
 }
 
 func BenchmarkApply(b *testing.B) {
-	for name, app := range map[string]rsm.StateMachine{"bare": idle{}, "guarded": New(nil, Config{}).StateMachine(idle{})} {
+	for name, app := range map[string]rsm.StateMachine{"bare": idle{}, "guarded": guard.New(nil, guard.Config{}).StateMachine(idle{})} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				app.Apply(1, "command")
