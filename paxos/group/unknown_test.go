@@ -200,6 +200,10 @@ func TestAnUnknownMoveCanBeRepeatedAtANodeThatStays(t *testing.T) {
 		to, err := quorum.Majority(1, 2)
 		require.NoError(c.t, err)
 
+		// Update returns at a quorum. If its last messages were still on their way, the
+		// delays would catch them, and the read below could need another round trip.
+		synctest.Wait()
+
 		// Move reads the nodes and surveys them before it proposes anything, which
 		// takes two round trips. The outage begins during the third.
 		const hop = 10 * time.Millisecond
