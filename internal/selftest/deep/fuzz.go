@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"path"
-	"regexp"
 	"strings"
 )
 
@@ -26,7 +25,7 @@ func (c *catalog) fuzzTargets() (all []check) {
 		if t == failingTarget {
 			continue
 		}
-		one := check{name: "fuzz/" + path.Join(t.dir, t.name), expect: "now fuzzing with", inputs: []input{tests(t.dir)}, interpret: fuzzVerdict}
+		one := check{name: "fuzz/" + path.Join(t.dir, t.name), expect: "now fuzzing with", inputs: []input{tests(t.dir)}}
 		seconds := 120 / c.shorten(30)
 		// Each input takes seconds. On a busy machine, a short run may compare only the seeds.
 		if strings.HasSuffix(t.name, "AgainstTLC") {
@@ -53,15 +52,4 @@ func fuzzCommand(t target, length string) string {
 	fuzz := fmt.Sprintf(`$CPUTIME %s -test.paniconexit0 -test.run '^$' -test.fuzz '^%s$' -test.fuzztime "${FUZZTIME:-%s}" -test.fuzzcachedir %s`,
 		binary, t.name, length, emptyCorpus)
 	return fmt.Sprintf("(cd %s && %s && %s)", t.dir, build, fuzz)
-}
-
-// fuzzDeadline is how Go's fuzzer sometimes reports that -fuzztime is over,
-// without any failing input: go.dev/issue/75804, fixed in Go 1.27.
-var fuzzDeadline = regexp.MustCompile(`\n--- FAIL: Fuzz\w+ \([\d.]+s\)\n +context deadline exceeded\nFAIL\n`)
-
-func fuzzVerdict(c *check, output []byte, err error) (outcome, string) {
-	if fuzzDeadline.Match(output) {
-		err = nil
-	}
-	return plainVerdict(c, output, err)
 }

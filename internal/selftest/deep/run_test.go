@@ -41,7 +41,6 @@ func run(t *testing.T, r *runner, checks ...check) bool {
 }
 
 func TestOutcomes(t *testing.T) {
-	const fuzzed = `printf 'fuzz: elapsed\n--- FAIL: FuzzX (4.1s)\n    %s\nFAIL\n' `
 	const survived = `echo '{"mutants": [{}], "problems": ["survives"]}'; exit `
 	for _, c := range []struct {
 		check
@@ -57,8 +56,6 @@ func TestOutcomes(t *testing.T) {
 		{check: check{command: `test -n "$LENGTH"`, longer: "LENGTH=long"}, recorded: fail, out: "exit status 1"},
 		{check: check{command: "exit 1", needs: []string{"no-such-program", "$NO_SUCH"}}, ok: true, out: "SKIPPED: it needs [no-such-program $NO_SUCH]"},
 		{check: check{command: "true", needs: []string{"no-such-program"}}, strict: true, out: "1 passed, 1 failed, 0 skipped"},
-		{check: check{command: fuzzed + "'context deadline exceeded'; exit 1", interpret: fuzzVerdict}, ok: true, recorded: pass},
-		{check: check{command: fuzzed + "'--- FAIL: FuzzX: context deadline exceeded'; exit 1", interpret: fuzzVerdict}, recorded: fail},
 		{check: check{command: survived + "1", interpret: survivorsUpTo(100)}, ok: true, recorded: pass, out: "1 of 1 mutants survive"},
 		{check: check{command: survived + "3", interpret: survivorsUpTo(100)}, recorded: fail},
 		{check: check{command: "sleep 3600", cutoff: 50 * time.Millisecond}, recorded: fail, out: "no result after 50ms"},
