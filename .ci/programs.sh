@@ -3,9 +3,9 @@
 
 # The tools are installed into .tools/bin, so that everyone runs the same.
 staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
-golangci_lint=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+golangci_lint=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 actionlint=github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-govulncheck=golang.org/x/vuln/cmd/govulncheck@v1.9.0
+govulncheck=golang.org/x/vuln/cmd/govulncheck@v1.11.0
 apidiff=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 bin=$PWD/.tools/bin
 

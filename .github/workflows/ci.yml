@@ -22,7 +22,7 @@ jobs:
           fetch-depth: 0 # the API check and the upgrade test need the releases
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache-dependency-path: "**/go.sum"
       - name: Keep the linters, their caches, and the releases' APIs and programs
         uses: actions/cache@v4

@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true # the programs contain Go's standard library, so take its latest fixes
           cache: false # nothing that another run has left gets into a release
       - name: Check that go install gives the same code as the archives

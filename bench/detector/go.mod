@@ -2,7 +2,7 @@
 // cannot be in module bench.
 module github.com/tenet-go/tenet/bench/detector
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/tenet-go/tenet => ../..
 

@@ -1,6 +1,6 @@
 # From the root of the repository:
 #   docker build -f deploy/counter/Dockerfile -t registry.example.com/counter:1 .
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -o /counter ./examples/counter

@@ -1,6 +1,6 @@
 # From the root of the repository:
 #   docker build -f deploy/tenet-kv/Dockerfile -t registry.example.com/tenet-kv:1 .
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -o /tenet-kv ./kv/server/cmd/tenet-kv

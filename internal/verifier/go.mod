@@ -1,6 +1,6 @@
 module github.com/tenet-go/tenet/internal/verifier
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/tenet-go/tenet => ../../
 
