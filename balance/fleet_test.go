@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -30,6 +31,9 @@ func withFleet(t *testing.T, test func(*testing.T, *fleet)) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fleet{t: t, listeners: map[string]*pipeListener{}}
 		f.base = &http.Transport{DialContext: f.dial}
+		// A server that has got a broken body sleeps for 500 ms before it closes the connection,
+		// and no goroutine may outlive the test. This cleanup runs after those of the servers.
+		t.Cleanup(func() { synctest.Sleep(time.Second) })
 		defer f.base.CloseIdleConnections()
 		test(t, f)
 	})
