@@ -80,7 +80,7 @@ func pointerMarshalers(t reflect.Type) (paired, unpaired bool) {
 	case marshals(t):
 		return false, false
 	case marshals(pointer):
-		paired = pointer.Implements(reflect.TypeFor[json.Unmarshaler]()) || pointer.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+		paired = unmarshals(pointer)
 		return paired, !paired
 	case t.Kind() == reflect.Array:
 		return pointerMarshalers(t.Elem())
@@ -96,6 +96,15 @@ func pointerMarshalers(t reflect.Type) (paired, unpaired bool) {
 	return paired, unpaired
 }
 
+// marshals reports whether json.Marshal calls a method of t. It finds the method of package
+// json/v2 by name, since a build with GOEXPERIMENT=nojsonv2 lacks that package.
 func marshals(t reflect.Type) bool {
-	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+	_, streams := t.MethodByName("MarshalJSONTo")
+	return streams || t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+}
+
+// unmarshals is marshals for json.Unmarshal.
+func unmarshals(t reflect.Type) bool {
+	_, streams := t.MethodByName("UnmarshalJSONFrom")
+	return streams || t.Implements(reflect.TypeFor[json.Unmarshaler]()) || t.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 }
