@@ -75,6 +75,11 @@ func rejecting(err error) answer {
 	return typedAnswer(nil, func(int) (jobReceipt, error) { return jobReceipt{}, err })
 }
 
+// encodedAs is a build whose package json writes this text for each result.
+func encodedAs(text string) answer {
+	return typedAnswer(nil, func(int) (json.RawMessage, error) { return json.RawMessage(text), nil })
+}
+
 // untyped returns the bytes of another answer, as an application without Typed might.
 func untyped(a answer) answer {
 	return func(command string, n int) string { return strings.Clone(a(command, n)) }

@@ -25,6 +25,7 @@ func TestARollingDeployMayChangeTheFormOfAResult(t *testing.T) {
 		"the order of fields":       {typedAnswer(nil, inOrder), typedAnswer(nil, reordered)},
 		"the text of an error":      {rejecting(errBusy), rejecting(fmt.Errorf("try later: %w", errBusy))},
 		"a text without a sentinel": {rejecting(errors.New("no")), rejecting(errors.New("never"))},
+		"invalid UTF-8 in Go 1.27":  {encodedAs(`"a\ufffd"`), encodedAs("\"a\ufffd\"")},
 		"the same bytes, untyped":   {typedAnswer(nil, inOrder), untyped(typedAnswer(nil, inOrder))},
 	} {
 		t.Run(name, func(t *testing.T) {

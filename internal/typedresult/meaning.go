@@ -13,11 +13,18 @@ const (
 	Rejected = "!"
 )
 
-// HasVariants reports whether another text may have the meaning of this one. A value
-// without an object has no fields to reorder.
+// Package json writes U+FFFD for each byte of a string that is not UTF-8. Go 1.27 writes the
+// character itself. Go 1.26 writes an escape, and so does Go 1.27 with GOEXPERIMENT=nojsonv2.
+const (
+	replacement        = "\ufffd"
+	escapedReplacement = `\ufffd`
+)
+
+// HasVariants reports whether another text may have the meaning of this one. That is so
+// for a value with fields to reorder, or with a character that has two spellings.
 func HasVariants(result string) bool {
 	if strings.HasPrefix(result, Value) {
-		return strings.Contains(result, "{")
+		return strings.Contains(result, "{") || strings.Contains(result, replacement) || strings.Contains(result, escapedReplacement)
 	}
 	return strings.HasPrefix(result, Rejected+`"`)
 }
@@ -52,7 +59,7 @@ func (s *scanner) value(depth int) uint64 {
 	case s.skip('['):
 		return s.array(depth + 1)
 	case s.rest[0] == '"':
-		return s.take(quotedLength(s.rest))
+		return s.quoted()
 	}
 	return s.take(literalLength(s.rest))
 }
@@ -78,6 +85,21 @@ func (s *scanner) array(depth int) uint64 {
 	return hash
 }
 
+// unescaper gives U+FFFD one spelling. Its first pair passes over an escaped backslash,
+// which begins no escape.
+var unescaper = strings.NewReplacer(`\\`, `\\`, escapedReplacement, replacement)
+
+// quoted consumes a string literal.
+func (s *scanner) quoted() uint64 {
+	n := quotedLength(s.rest)
+	literal := s.rest[:n]
+	s.rest = s.rest[n:]
+	if strings.Contains(literal, escapedReplacement) { // Replace always allocates
+		literal = unescaper.Replace(literal)
+	}
+	return hashOf(literal)
+}
+
 // skip consumes the next byte if it is this one.
 func (s *scanner) skip(b byte) bool {
 	if s.rest == "" || s.rest[0] != b {
@@ -87,13 +109,19 @@ func (s *scanner) skip(b byte) bool {
 	return true
 }
 
-// take consumes n bytes, and returns their FNV-1a hash.
+// take consumes n bytes, and returns their hash.
 func (s *scanner) take(n int) uint64 {
-	hash := uint64(0xcbf29ce484222325)
-	for i := range n {
-		hash = (hash ^ uint64(s.rest[i])) * 0x100000001b3
-	}
+	hash := hashOf(s.rest[:n])
 	s.rest = s.rest[n:]
+	return hash
+}
+
+// hashOf is FNV-1a.
+func hashOf(text string) uint64 {
+	hash := uint64(0xcbf29ce484222325)
+	for i := range len(text) {
+		hash = (hash ^ uint64(text[i])) * 0x100000001b3
+	}
 	return hash
 }
 
