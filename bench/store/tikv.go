@@ -52,7 +52,7 @@ func (m mock) try(ctx context.Context, keys [2]string, change func([2]string) [2
 	a, b := []byte(keys[0]), []byte(keys[1])
 	old, err := t.BatchGet(ctx, [][]byte{a, b})
 	if err == nil {
-		values := change([2]string{string(old[keys[0]]), string(old[keys[1]])})
+		values := change([2]string{string(old[keys[0]].Value), string(old[keys[1]].Value)})
 		err = errors.Join(t.Set(a, []byte(values[0])), t.Set(b, []byte(values[1])))
 	}
 	if err != nil {
