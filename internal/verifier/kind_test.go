@@ -119,18 +119,23 @@ func TestOtherMethodsMayNotChangeANode(t *testing.T) {
 import "slices"
 func (n *Node) Copy() []int { list := slices.Clone(n.list); slices.Sort(list); return list }
 func (n *Node) Repair() { n.broken = false }
+func (n *Node) Generic[T any](T) { n.broken = false }
 func (n *Node) Sorted() []int { slices.Sort(n.list); return n.list }
 func (s *Storage) Trim() { clear(s.stored[1:]) }
 func (n *Node) Later() func() { return func() { n.list[0]++ } }
 type watcher struct{ n *Node }
 func (w watcher) Look() { w.n.broken = true }
 func (n *Node) Watcher() interface{ Look() } { return watcher{n} }
-func (n *Node) Excluded() { n.broken = true }`, `
+func (n *Node) Excluded() { n.broken = true }
+func (n *Node) ExcludedToo[T any](T) { n.broken = true }`, `
 //proof:uncalled (*Node).Excluded
+func _() {}
+
+//proof:uncalled (*Node).ExcludedToo
 func _() {}`))
 	failures := prove(t, program, "soundStarts")
 	require.Len(t, failures, 1)
-	for _, method := range []string{"Repair", "Sorted", "Trim", "Later$1", "Look"} {
+	for _, method := range []string{"Repair", "Generic", "Sorted", "Trim", "Later$1", "Look"} {
 		require.Contains(t, failures[0].Name, method+" at ")
 	}
 	require.NotContains(t, failures[0].Name, "Copy")

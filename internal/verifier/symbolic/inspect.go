@@ -17,6 +17,8 @@ import (
 type inspection struct {
 	printScan
 	kind *kind
+	// places are those that may write to a node.
+	places []string
 }
 
 // findWriter returns how such a method may change a node, or "".
@@ -30,18 +32,17 @@ func (p *Program) findWriter(k *kind) string {
 	for _, t := range []types.Type{k.machine, k.storage, k.protocol} {
 		s.addMethods(t, "")
 	}
-	var places []string
 	for i := 0; i < len(s.functions); i++ {
 		for _, instr := range instructionsOf(s.functions[i].Blocks) {
 			if !s.follow(instr) {
-				places = append(places, s.functions[i].Name()+" at "+p.position(positionOf(instr)))
+				s.places = append(s.places, s.functions[i].Name()+" at "+p.position(positionOf(instr)))
 			}
 		}
 	}
-	if len(places) == 0 {
+	if len(s.places) == 0 {
 		return ""
 	}
-	return "a method that a host may call between steps, and that may change the node, in " + strings.Join(slices.Compact(places), ", ")
+	return "a method that a host may call between steps, and that may change the node, in " + strings.Join(slices.Compact(s.places), ", ")
 }
 
 // addMethods adds the exported methods of a type, or only the one with a name. It
@@ -53,9 +54,24 @@ func (s *inspection) addMethods(t types.Type, name string) {
 	for selection := range s.program.ssa.MethodSets.MethodSet(t).Methods() {
 		method := selection.Obj()
 		if method.Name() == name || name == "" && method.Exported() && !(isNode && slices.Contains(entries, method.Name())) {
-			s.add(s.program.ssa.MethodValue(selection))
+			s.addMethod(selection)
 		}
 	}
+}
+
+// addMethod takes a generic method for a writer, unless it is listed as uncalled. The host
+// chooses its type arguments, so the types in its code do not show what it writes to.
+func (s *inspection) addMethod(selection *types.Selection) {
+	method := selection.Obj().(*types.Func)
+	if method.Signature().TypeParams().Len() == 0 {
+		s.add(s.program.ssa.MethodValue(selection))
+		return
+	}
+	if d := s.program.uncalled(s.program.ssa.FuncValue(method.Origin())); d != nil {
+		s.kind.uncalled = append(s.kind.uncalled, d)
+		return
+	}
+	s.places = append(s.places, method.Name()+" at "+s.program.position(method.Pos())+", which is generic")
 }
 
 func (s *inspection) add(fn *ssa.Function) {
