@@ -77,6 +77,8 @@ func Marshal[T any](value T) ([]byte, error) {
 func pointerMarshalers(t reflect.Type) (paired, unpaired bool) {
 	pointer := reflect.PointerTo(t)
 	switch {
+	case hasNewerMarshaler(pointer) && !hasNewerMarshaler(t) && unmarshals(pointer):
+		return true, false
 	case marshals(t):
 		return false, false
 	case marshals(pointer):
@@ -96,14 +98,17 @@ func pointerMarshalers(t reflect.Type) (paired, unpaired bool) {
 	return paired, unpaired
 }
 
-// marshals reports whether json.Marshal calls a method of t. It finds the method of package
-// json/v2 by name, since a build with GOEXPERIMENT=nojsonv2 lacks that package.
 func marshals(t reflect.Type) bool {
-	_, streams := t.MethodByName("MarshalJSONTo")
-	return streams || t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
 
-// unmarshals is marshals for json.Unmarshal.
+// hasNewerMarshaler reports whether t has a method that json.Marshal calls since Go 1.27. It finds
+// that of package json/v2 by name, since a build with GOEXPERIMENT=nojsonv2 lacks that package.
+func hasNewerMarshaler(t reflect.Type) bool {
+	_, streams := t.MethodByName("MarshalJSONTo")
+	return streams || t.Implements(reflect.TypeFor[encoding.TextAppender]())
+}
+
 func unmarshals(t reflect.Type) bool {
 	_, streams := t.MethodByName("UnmarshalJSONFrom")
 	return streams || t.Implements(reflect.TypeFor[json.Unmarshaler]()) || t.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())

@@ -12,26 +12,34 @@ import (
 	"github.com/tenet-go/tenet/internal/callback"
 )
 
-type jsonMarshalers interface {
-	json.Marshaler
-	json.Unmarshaler
-}
-
-type textMarshalers interface {
-	encoding.TextMarshaler
-	encoding.TextUnmarshaler
-}
-
 // hasMarshalers reports whether a type can both write and read itself. A marshaler
 // without its counterpart is meant for display, and is ignored.
 func hasMarshalers(t reflect.Type) bool { return hasJSONMarshalers(t) || hasTextMarshalers(t) }
 
 func hasJSONMarshalers(t reflect.Type) bool {
-	return reflect.PointerTo(t).Implements(reflect.TypeFor[jsonMarshalers]())
+	pointer := reflect.PointerTo(t)
+	return writesJSON(pointer) && readsJSON(pointer)
 }
 
 func hasTextMarshalers(t reflect.Type) bool {
-	return reflect.PointerTo(t).Implements(reflect.TypeFor[textMarshalers]())
+	pointer := reflect.PointerTo(t)
+	return writesText(pointer) && pointer.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+}
+
+// writesJSON and readsJSON find the methods of package json/v2 by name, since a build with
+// GOEXPERIMENT=nojsonv2 lacks that package.
+func writesJSON(t reflect.Type) bool {
+	_, streams := t.MethodByName("MarshalJSONTo")
+	return streams || t.Implements(reflect.TypeFor[json.Marshaler]())
+}
+
+func readsJSON(t reflect.Type) bool {
+	_, streams := t.MethodByName("UnmarshalJSONFrom")
+	return streams || t.Implements(reflect.TypeFor[json.Unmarshaler]())
+}
+
+func writesText(t reflect.Type) bool {
+	return t.Implements(reflect.TypeFor[encoding.TextMarshaler]()) || t.Implements(reflect.TypeFor[encoding.TextAppender]())
 }
 
 // promotesMarshaler reports whether a struct inherits a marshaler by embedding t.
@@ -39,7 +47,7 @@ func promotesMarshaler(t reflect.Type) bool {
 	if t.Kind() != reflect.Pointer && t.Kind() != reflect.Interface {
 		t = reflect.PointerTo(t)
 	}
-	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+	return writesJSON(t) || writesText(t)
 }
 
 func (c *checker) describeMarshaler(s *shape, path string) {
@@ -73,20 +81,31 @@ func (c *checker) describeMarshaler(s *shape, path string) {
 
 // marshal calls the marshaler of v, which must be addressable.
 func marshal(s *shape, v reflect.Value) ([]byte, error) {
+	pointer := v.Addr().Interface()
 	if s.kind == textKind {
-		return v.Addr().Interface().(textMarshalers).MarshalText()
+		if marshaler, ok := pointer.(encoding.TextMarshaler); ok {
+			return marshaler.MarshalText()
+		}
+		return pointer.(encoding.TextAppender).AppendText(nil)
 	}
-	return v.Addr().Interface().(jsonMarshalers).MarshalJSON()
+	if marshaler, ok := pointer.(json.Marshaler); ok {
+		return marshaler.MarshalJSON()
+	}
+	return json.Marshal(pointer) // which calls MarshalJSONTo
 }
 
 func unmarshal(s *shape, v reflect.Value, text []byte) error {
+	pointer := v.Addr().Interface()
 	if s.kind == textKind {
-		return v.Addr().Interface().(textMarshalers).UnmarshalText(text)
+		return pointer.(encoding.TextUnmarshaler).UnmarshalText(text)
 	}
 	if !json.Valid(text) {
 		return fmt.Errorf("%.40q is not JSON", text)
 	}
-	return v.Addr().Interface().(jsonMarshalers).UnmarshalJSON(bytes.TrimSpace(text))
+	if unmarshaler, ok := pointer.(json.Unmarshaler); ok {
+		return unmarshaler.UnmarshalJSON(bytes.TrimSpace(text))
+	}
+	return json.Unmarshal(text, pointer) // which calls UnmarshalJSONFrom
 }
 
 // nilMarker stands for a nil slice or map whose unmarshaler would make another value of its
