@@ -20,7 +20,8 @@ import (
 func With(c balance.Config) grpc.DialOption {
 	text, err := json.Marshal(inJSON(&c))
 	if err != nil { // a LoadFactor that is not finite
-		text = []byte(`{"loadFactor":"not finite"}`)
+		// The error of ParseConfig repeats this key, so it is spelled as the field is.
+		text = []byte(`{"LoadFactor":"not finite"}`)
 	}
 	return grpc.WithDefaultServiceConfig(fmt.Sprintf(`{"loadBalancingConfig":[{%q:%s}]}`, Name, text))
 }
