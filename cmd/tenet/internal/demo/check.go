@@ -33,6 +33,17 @@ type violation struct {
 	Ops       []provenOp `json:"ops"`
 }
 
+// replaces reports whether the page should show v instead of an earlier violation.
+func (v *violation) replaces(earlier *violation) bool {
+	// A user who has made a partition wants to see its effect, and not that of a follower
+	// that has lagged for a moment.
+	if v.partitioned != earlier.partitioned {
+		return v.partitioned
+	}
+	// On a busy machine, checkTimeout can end a check before its proof is confirmed.
+	return v.Certified && !earlier.Certified
+}
+
 // provenOp is an operation of a proof.
 type provenOp struct {
 	Client int            `json:"client"`

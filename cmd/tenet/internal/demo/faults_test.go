@@ -135,10 +135,10 @@ func TestLocalReadsOfAPartitionedNodeAreCaught(t *testing.T) {
 	follower := leader%nodeCount + 1
 	u.do("partition", follower)
 	u.do("local-reads", 0)
-	found := u.await("a violation of the partitioned node", func(v view) bool {
-		return v.Verdict.Violation != nil && v.Verdict.Violation.Node == follower
+	found := u.await("a certified violation of the partitioned node", func(v view) bool {
+		shown := v.Verdict.Violation
+		return shown != nil && shown.Node == follower && shown.Certified
 	}).Verdict.Violation
-	assert.True(t, found.Certified)
 	assert.NotEmpty(t, found.Ops)
 
 	// With the leader check, the same partition does no harm.

@@ -212,9 +212,7 @@ func (l *ledger) conclude(k *key, ops []operation, result keyResult) bool {
 	if result.violation == nil {
 		return false
 	}
-	// The first violation stays, unless it is that of a follower that has lagged for
-	// a moment. A user who has made a partition wants to see its effect.
-	if l.violation != nil && (l.violation.partitioned || !result.violation.partitioned) {
+	if l.violation != nil && !result.violation.replaces(l.violation) {
 		return false
 	}
 	l.violation = result.violation

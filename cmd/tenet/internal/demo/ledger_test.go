@@ -107,6 +107,17 @@ func TestAViolationBehindThePartitionReplacesAnother(t *testing.T) {
 	assert.True(t, s.verdict().Violation.partitioned)
 }
 
+func TestACertifiedViolationReplacesOneThatIsNot(t *testing.T) {
+	s := newScript()
+	s.onEachKey(true, s.correctly)
+	s.onEachKey(false, returning(0, nil))
+	s.violation = &violation{Certified: false} // as after a check that has timed out
+
+	require.NotNil(t, s.check(t.Context()))
+	assert.True(t, s.verdict().Violation.Certified)
+	assert.Nil(t, s.check(t.Context()), "a certified violation stays")
+}
+
 func TestAReadMaySeeAWriteUnlessThatWasNotApplied(t *testing.T) {
 	for name, c := range map[string]struct {
 		outcome  func(*operation) (int64, error)
