@@ -8,6 +8,7 @@ require (
 	github.com/stretchr/testify v1.12.1
 	github.com/tenet-go/tenet v0.0.0-20270108105549-712ca84d9294
 	go.uber.org/goleak v1.3.0
+	golang.org/x/text v0.45.0
 	pgregory.net/rapid v1.3.0
 )
 

@@ -102,10 +102,13 @@ func (r *Raft) adoptStore(id host.Identity) error {
 	var writer owner
 	if meta != nil {
 		writer = decodeOwner(meta.ConfigurationIndex)
-		if writer.cluster != own.cluster {
+		if !writer.isOfCluster(id) {
 			return fmt.Errorf("hashicorp: the snapshot %s of Config.Snapshots is of another cluster, "+
 				"or was taken without UseSnapshotStore, or before a restore or a recovery: %s", meta.ID, emptyStoreRemedy)
 		}
+		// A cluster can have two hashes. The build that wrote this one may accept no
+		// other, and must still start after a rollback.
+		own.cluster = writer.cluster
 		// Only a server that has returned has had an earlier data directory.
 		returned := id.Node != nodeID(r.config.LocalID)
 		if writer.directory != own.directory && !returned {
