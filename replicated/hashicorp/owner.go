@@ -52,6 +52,7 @@ func clusterHash(id host.Identity, quote func(string) string) uint32 {
 func quoteInUnicode15(s string) string {
 	known := rangetable.Assigned("15.0.0")
 	var quoted strings.Builder
+	// Quote escapes what every version does, such as control characters and invalid bytes.
 	for _, r := range strconv.Quote(s) {
 		if unicode.Is(known, r) {
 			quoted.WriteRune(r)

@@ -15,10 +15,12 @@ import (
 // it quotes a character depends on the version of Unicode that its Go knows.
 func TestAStoreOpensWhicheverGoHasWrittenIt(t *testing.T) {
 	const (
-		ofUnicode16 = "\U0001fae9"
-		name        = "zürich-\u2ffc-" + ofUnicode16 // U+2FFC is of Unicode 15.1
-		byGo126     = `"zürich-\u2ffc-\U0001fae9"`
-		byGo127     = `"` + name + `"`
+		recent = "\u2ffc\U0001fae9" // of Unicode 15.1 and 16
+		name   = "zürich '\"\\\t\ue000 " + recent
+		// Each version of Go quotes the start of the name in this way.
+		start   = `"zürich '\"\\\t\ue000 `
+		byGo126 = start + `\u2ffc\U0001fae9"`
+		byGo127 = start + recent + `"`
 	)
 	for _, test := range []struct {
 		writer string
@@ -27,7 +29,7 @@ func TestAStoreOpensWhicheverGoHasWrittenIt(t *testing.T) {
 	}{
 		{"Go 1.26", byGo126, true},
 		{"Go 1.27", byGo127, true},
-		{"another cluster", `"zürich-\u2ffc-\U0001faea"`, false},
+		{"another cluster", start + `\u2ffc\U0001faea"`, false},
 	} {
 		t.Run(test.writer, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

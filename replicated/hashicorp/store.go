@@ -106,7 +106,7 @@ func (r *Raft) adoptStore(id host.Identity) error {
 			return fmt.Errorf("hashicorp: the snapshot %s of Config.Snapshots is of another cluster, "+
 				"or was taken without UseSnapshotStore, or before a restore or a recovery: %s", meta.ID, emptyStoreRemedy)
 		}
-		// A cluster can have two hashes. The build that wrote this one may accept no
+		// isOfCluster accepts two hashes. The build that wrote this one may accept no
 		// other, and must still start after a rollback.
 		own.cluster = writer.cluster
 		// Only a server that has returned has had an earlier data directory.
