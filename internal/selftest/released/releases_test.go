@@ -113,6 +113,9 @@ var (
 			}},
 		},
 	}
+	release15c13a1f2 = release{
+		name: "15c13a1f2", commit: "15c13a1f279fe62b1f8762dd47a67c9fd86c8920",
+	}
 )
 
 var writeRelease = flag.String("write", "", "run TestWriteFixtures, which overwrites the fixtures of this `release`")
