@@ -1,6 +1,8 @@
 // Command fuzz measures the CPU time in which the fuzz targets find injected bugs.
-// It prints a Markdown table.
+// It prints a Markdown table, and how many bugs were found. The first command
+// measures the figure of the project's README.
 //
+//	go run -C bench/fuzz .
 //	go run -C bench/fuzz . -only '^textbook' -tries 10 -limit 30s
 package main
 
@@ -16,6 +18,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/tenet-go/tenet/bench/internal/provenance"
 )
 
 //go:embed bugs.txt
@@ -23,7 +27,7 @@ var bugs string
 
 var (
 	only  = flag.String("only", "^fresh", "regular expression for the lines of bugs.txt")
-	tries = flag.Int("tries", 3, "number of searches for each bug")
+	tries = flag.Int("tries", 1, "number of searches for each bug")
 	limit = flag.Duration("limit", time.Minute, "CPU time of one search")
 )
 
@@ -45,33 +49,43 @@ func run() error {
 		return errors.New("expected -tries of at least 1, and a -limit of at least 1s")
 	}
 	fmt.Println("| protocol | bug | CPU-s | found | property |\n|---|---|---|---|---|")
+	var total tally
 	for line := range strings.Lines(bugs) {
 		if strings.HasPrefix(line, "#") || !selected.MatchString(line) {
 			continue
 		}
-		patch := strings.Fields(line)[1]
-		if err := measure(ctx, patch); err != nil {
+		fields := strings.Fields(line)
+		label := fields[0]
+		patch := fields[1]
+		found, err := measure(ctx, patch)
+		if err != nil {
 			return fmt.Errorf("%s: %w", patch, err)
 		}
+		total.add(label, found)
 	}
+	if total.bugs == 0 {
+		return fmt.Errorf("no line of bugs.txt matches -only %q: try ^fresh", *only)
+	}
+	fmt.Printf("\n%v\n", &total)
+	fmt.Printf("Searches for each bug: %d, of at most %v of CPU time. %s\n", *tries, *limit, provenance.Sentence(ctx))
 	return nil
 }
 
-// measure prints the row of one bug.
-func measure(ctx context.Context, patch string) (err error) {
+// measure prints the row of one bug, and reports whether most searches found it.
+func measure(ctx context.Context, patch string) (found bool, err error) {
 	dir, err := os.MkdirTemp("", "tenet-bench-fuzz-")
 	if err != nil {
-		return err
+		return false, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	p, err := build(ctx, dir, patch)
 	if err != nil {
-		return err
+		return false, err
 	}
 	all, err := p.searches(ctx, "-test.run=^$", "-test.fuzz=.", "-test.parallel=1", "-test.fuzzcachedir=corpus")
 	if err != nil {
-		return err
+		return false, err
 	}
 	fmt.Printf("| %s | %s | %v | %s |\n", p.protocol, p.bug, all, all.property())
-	return nil
+	return 2*all.found() > len(all), nil
 }

@@ -1,11 +1,13 @@
 // Command table reads the output of the benchmarks from its standard input, and
 // prints a table for each metric. Of several runs it takes the median, and for
 // the rate also the range. With -cutoff, it prints a plan for run.sh instead.
+// With -readme, it prints the figures of the project's README.
 package main
 
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"errors"
 	"flag"
 	"fmt"
@@ -15,12 +17,21 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/tenet-go/tenet/bench/internal/provenance"
 )
 
 func main() {
 	cutoff := flag.Float64("cutoff", 0, "print a plan without the peers below this `fraction` of the fastest peer's rate")
+	readme := flag.Bool("readme", false, "print the speed table of the project's README")
 	flag.Parse()
-	if err := convert(os.Stdin, os.Stdout, *cutoff); err != nil {
+	var err error
+	if *readme {
+		err = convertForReadme(os.Stdin, os.Stdout)
+	} else {
+		err = convert(os.Stdin, os.Stdout, *cutoff)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "table:", err)
 		os.Exit(1)
 	}
@@ -35,6 +46,18 @@ func convert(in io.Reader, out io.Writer, cutoff float64) error {
 		return r.plan(out, cutoff)
 	}
 	return r.print(out)
+}
+
+func convertForReadme(in io.Reader, out io.Writer) error {
+	r, err := read(in)
+	if err != nil {
+		return err
+	}
+	if err := r.readme(out); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, "\n%s\n", provenance.Sentence(context.Background()))
+	return err
 }
 
 // metrics lists the metrics that are printed for each benchmark.
