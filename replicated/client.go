@@ -157,8 +157,7 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 //
 // After a restore or a recovery, calls fail with ErrReplaced. A cluster that was
 // founded again on empty disks, at most of the client's addresses, serves the client.
-// The next call of SameCluster then returns a context for that cluster. Nodes of
-// release 4 and earlier do not report such a founding.
+// The next call of SameCluster then returns a context for that cluster.
 func (c *Client) SameCluster() context.Context { return c.remote.Finder.SameCluster() }
 
 // SetAddresses is for Tenet's own services, which may know where the nodes have

@@ -62,6 +62,29 @@ func TestSameClusterSurvivesARestartButNotEmptyDisks(t *testing.T) {
 	})
 }
 
+// The client's only dial shows it one data directory, which the second cluster does not list.
+func TestAClientThatHasDialedDuringTheFoundingNoticesASecondOne(t *testing.T) {
+	inBubble(t, func(t *testing.T, s sums) {
+		first := s.start(s.config(1, 1, 2, 3))
+		client, err := replicated.Dial(t.Context(), []string{"host1:1"}, s.client())
+		require.NoError(t, err)
+		same := client.SameCluster()
+		// Node 1 becomes the leader, so the client has no reason to dial again.
+		patient := s.config(2, 1, 2, 3)
+		patient.ElectionTimeout = time.Minute
+		second := s.start(patient)
+		s.add(first, "1", "1")
+		time.Sleep(10 * time.Second) // virtual
+		require.NoError(t, same.Err())
+		s.close(first, second)
+
+		defer s.close(s.start(s.config(2, 1, 2, 3)), s.start(s.config(3, 1, 2, 3)))
+		time.Sleep(time.Minute)
+		require.ErrorIs(t, context.Cause(same), replicated.ErrReplaced)
+		require.NoError(t, client.Close())
+	})
+}
+
 // Two of the addresses that the client knows never respond again.
 func TestClientOfAClusterThatWasRestoredOnFewerNodes(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated/internal/stream"
 )
 
 // MemberSnapshot is one member's part of the result of [Client.Compact].
@@ -31,8 +30,8 @@ type MemberSnapshot struct {
 //
 // The result has the voters and learners, sorted by node ID. If one of them does not
 // confirm its snapshot, the error names it, and the others are still compacted. That
-// is so for a member that is down, or that runs release 6 or earlier. It is
-// safe to repeat the call. A snapshot that was begun is finished even if ctx ends.
+// is so for a member that is down. It is safe
+// to repeat the call. A snapshot that was begun is finished even if ctx ends.
 //
 // The client connects to each member at the address that [Client.Members] returns.
 // With TLS.Roles, it needs the role admin.
@@ -120,14 +119,6 @@ func requestCompaction(ctx context.Context, m Member, c ClientConfig) (uint64, e
 		}
 		return response.Decode(&done)
 	})
-	// A node closes a connection of an unknown kind without a word. Its status tells an
-	// older release from a node that does not run this group.
-	if begun.ID == 0 && errors.Is(err, stream.ErrLost) {
-		if _, failed := FetchStatus(ctx, m.Address, c); failed == nil {
-			return 0, errors.New("it runs a release of Tenet that cannot compact on request: " +
-				"upgrade Tenet on it first, without changing the application's behavior")
-		}
-	}
 	return done.Index, err
 }
 

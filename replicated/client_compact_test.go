@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-func TestCompactNamesANodeOfAnEarlierRelease(t *testing.T) {
+func TestCompactNamesAMemberThatDoesNotRespond(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {
 		var nodes []*replicated.Node
 		for _, id := range []machine.NodeID{1, 2} {
@@ -22,7 +22,7 @@ func TestCompactNamesANodeOfAnEarlierRelease(t *testing.T) {
 			t.Cleanup(func() { require.NoError(t, n.Close(context.Background())) })
 			nodes = append(nodes, n)
 			if id == 2 {
-				server.Host().Serve("compaction of group 1", nil) // as in release dd5ee4ed
+				server.Host().Serve("compaction of group 1", nil)
 			}
 		}
 		s.add(nodes[0], "5", "5")
@@ -30,7 +30,7 @@ func TestCompactNamesANodeOfAnEarlierRelease(t *testing.T) {
 		client := replicated.NewClient([]string{"host1:1"}, s.client())
 		defer func() { require.NoError(t, client.Close()) }()
 		members, err := client.Compact(t.Context())
-		require.ErrorContains(t, err, "node 2 at host2:1: it runs a release of Tenet that cannot compact on request")
+		require.ErrorContains(t, err, "node 2 at host2:1:")
 		status, err := nodes[0].Status()
 		require.NoError(t, err)
 		require.NotZero(t, status.Snapshot)

@@ -44,10 +44,6 @@ func (c *Client) require(ctx context.Context, version uint64) error {
 		case o.Kind == rsm.Applied:
 			appversion.Raise(&l.RequiredVersion, version)
 			return nil
-		case o.Kind == rsm.Malformed && o.Result == "":
-			// A node of release 2 cannot decode the entry, and so does not propose it.
-			return appversion.Error(fmt.Sprintf("version %d of the application is not active: "+
-				"all members must run it, but the node at %s runs an older Tenet", version, l.Address()))
 		case o.Kind == rsm.Malformed:
 			return appversion.Error(o.Result)
 		}
@@ -64,7 +60,7 @@ func (c *Client) Verify(ctx context.Context) (v Verification, err error) {
 		return v, err
 	}
 	others := slices.DeleteFunc(c.remote.Finder.Addresses(), func(a string) bool { return a == l.Address() })
-	// The first node may stop because it has diverged, or run release 2.
+	// The first node may stop because it has diverged.
 	for _, address := range append([]string{l.Address()}, others...) {
 		reached := false
 		err = fetch(ctx, address, c.config, verifyKind, func(r io.Reader) error {

@@ -5,10 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
-	"github.com/tenet-go/tenet/replicated/internal/storedlog"
-	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // errSnapshotBusy means that a compaction has waited in vain for another snapshot.
@@ -148,20 +145,4 @@ func (n *Node) compactApplied() error {
 		return nil // the log would refuse the snapshot
 	}
 	return n.compactor.CompactNow()
-}
-
-// dropFirstEntry completes a compaction of release 6 or earlier. Those kept the
-// first entry of a short log beside a snapshot, so a leader with such a log would send
-// all entries to a node that joins. Announcing the snapshot again drops that entry.
-//
-// It runs before the group starts, so the request precedes every other input.
-func (n *Node) dropFirstEntry(snapshot machine.Blob) {
-	replacer, replaces := n.log.(replog.Replacer)
-	if !replaces || snapshot.Index == 0 {
-		return
-	}
-	stored, err := storedlog.Of(n.group.Storage())
-	if err == nil && stored.First == 1 {
-		n.requests.Post(replacer.ReplaceSnapshot(snapshot))
-	}
 }

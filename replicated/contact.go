@@ -21,10 +21,13 @@ func (n *Node) LastContact() time.Time {
 	return n.contact.last
 }
 
-func (n *Node) noteContact(from machine.NodeID) {
+// Ignores implements host.Filter, because only a filter sees each message of the log.
+// It drops none.
+func (n application) Ignores(from machine.NodeID) bool {
 	if from == n.views.Current().Leader {
 		n.contact.mu.Lock()
 		defer n.contact.mu.Unlock()
 		n.contact.last = n.rt.Now()
 	}
+	return false
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
@@ -52,13 +51,8 @@ type DivergedError struct {
 	noRepair string
 }
 
-const (
-	// repairRemedy is the remedy for a node that can be repaired.
-	repairRemedy = `delete the application's database on this node if it has one, and run "tenet node repair"`
-	// earlierRemedy is in the quarantine files of earlier releases, for every kind
-	// of node.
-	earlierRemedy = `delete the application's database on this node, and run "tenet node repair"`
-)
+// repairRemedy is the remedy for a node that can be repaired.
+const repairRemedy = `delete the application's database on this node if it has one, and run "tenet node repair"`
 
 func (e *DivergedError) Error() string {
 	if e.Log {
@@ -95,7 +89,7 @@ func (e *DivergedError) Unwrap() error {
 type ReplicaStatus struct {
 	ID machine.NodeID `json:"id"`
 	// Version is the version of the member's application, if it has announced one
-	// since this node started. Release 2 announces none.
+	// since this node started.
 	Announced bool   `json:"announced"`
 	Version   uint64 `json:"version"`
 	// ResultDiffers is the first index at which the member's result is known to
@@ -138,8 +132,8 @@ func (n *Node) newMonitor() *compare.Monitor {
 	return compare.New(n.rt, c)
 }
 
-// sendComparison sends a message of package compare. It travels as the result of an
-// message.Response with ID 0, which nodes of release 2 ignore.
+// sendComparison sends a message of package compare. It travels as the result of a
+// message.Response with ID 0.
 func (n *Node) sendComparison(to machine.NodeID, text string) {
 	n.group.Tell(to, message.Response{Outcome: rsm.Outcome{Seq: compare.Format, Result: text}})
 }
@@ -232,8 +226,7 @@ func (n *Node) checkQuarantine() error {
 		return nil
 	}
 	if remedy := n.config.insteadOfRepair(n.log); remedy != "" {
-		// An earlier release may have stored the reason.
-		reason = strings.Replace(reason, earlierRemedy, remedy, 1)
+		reason = withRemedy(reason, remedy)
 	}
 	return fmt.Errorf("%w, so this node does not start: %s", ErrDiverged, reason)
 }
@@ -266,12 +259,4 @@ func (s Status) comparison() compare.Status {
 func (s Status) disputed() bool { return s.comparison().Disputed() }
 
 // replicaProblems returns the part of Problems that is about the application.
-func (s Status) replicaProblems() []string {
-	var learners []machine.NodeID
-	for _, m := range s.Members {
-		if m.Kind == Learner.String() {
-			learners = append(learners, m.ID)
-		}
-	}
-	return s.comparison().Problems(learners)
-}
+func (s Status) replicaProblems() []string { return s.comparison().Problems() }

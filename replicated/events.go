@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -58,9 +57,7 @@ func (n application) Tell(from machine.NodeID, encoded []byte) {
 	case message.Forward:
 		n.admitForward(from, m)
 	case message.ForwardBatch:
-		received := n.rt.Now()
-		respond := message.Responder(&n.reconnects, func(r machine.Data) { n.respond(from, m.Respond(received, r)) })
-		n.intake.Admit(m.Batch(received, func(r message.ResponseBatch) { respond(r.Bound(proposal.ToNode)) }))
+		n.admitBatch(from, m)
 	case message.Edit:
 		n.editForwarder.Serve(from, m)
 	case message.Response:
@@ -71,11 +68,6 @@ func (n application) Tell(from machine.NodeID, encoded []byte) {
 }
 
 func (n application) admitForward(from machine.NodeID, f message.Forward) {
-	if !f.Timed { // the sender may not know yet which formats this node reads
-		for _, a := range message.Announcements(n.tracer.Enabled()) {
-			n.group.Tell(from, a)
-		}
-	}
 	trace := n.tracer.Resume(context.Background(), f.Span, tracing.Propose)
 	received := n.rt.Now()
 	n.intake.Admit(&proposal.Batch{
@@ -84,19 +76,17 @@ func (n application) admitForward(from machine.NodeID, f message.Forward) {
 		Options:   proposal.Options{Trace: trace.Context, Urgent: proposal.IsFence(f.Entry)},
 		Receive: func(_ int, outcomes []rsm.Outcome) {
 			trace.Finish(outcomes[0])
-			n.respond(from, f.Respond(received, proposal.ToNode.Bound(outcomes[0])))
+			n.group.Tell(from, f.Respond(received, proposal.ToNode.Bound(outcomes[0])))
 		},
 	})
 }
 
-// respond sends the outcomes of forwarded commands. They do not expire on the way to an
-// older node, which may have assumed the timeout of a caller that waits for longer.
-func (n application) respond(to machine.NodeID, response machine.Data) {
-	e, expires := response.(deadline.Expiring)
-	if expires && n.host.Peer(to).Version < deadline.ProtocolVersion {
-		response = e.Data
+func (n application) admitBatch(from machine.NodeID, f message.ForwardBatch) {
+	received := n.rt.Now()
+	respond := func(r message.ResponseBatch) {
+		n.group.Tell(from, f.Respond(received, r.Bound(proposal.ToNode)))
 	}
-	n.group.Tell(to, response)
+	n.intake.Admit(f.Batch(received, respond))
 }
 
 func (n application) deliverResponse(from machine.NodeID, r message.Response) {
@@ -108,8 +98,6 @@ func (n application) deliverResponse(from machine.NodeID, r message.Response) {
 		}
 	case r.IsClock():
 		n.receiveClock(from, r.Clock())
-	case r.Feature() != 0:
-		n.router.Announce(from, r.Feature())
 	default:
 		forPromotion := n.receivePromotion(from, r)
 		if !forPromotion {
@@ -120,9 +108,6 @@ func (n application) deliverResponse(from machine.NodeID, r message.Response) {
 
 // PeerChanged reports that a peer has gone or come back.
 func (n application) PeerChanged(id machine.NodeID) {
-	// The peer may come back with an older release.
-	n.router.Forget(id)
-	n.reconnects.Add(1)
 	n.comparison.Hurry()
 	// A quiet machine has no timer with which it would notice.
 	if v := n.views.Current(); v.Leader == id || v.Leads() {

@@ -151,7 +151,7 @@ func (c *Config) settings(log replog.Protocol) string {
 
 // handshakeName returns the name of a log in the handshake. The names of this
 // module's logs are part of the wire format. A log from another module is named
-// after the package of its codec, as released nodes that run it expect.
+// after the package of its codec, as nodes of release 7 that run it expect.
 func handshakeName(codec machine.Codec) string {
 	switch codec.(type) {
 	case raft.Codec:

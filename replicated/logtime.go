@@ -1,7 +1,6 @@
 package replicated
 
 import (
-	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/logclock"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -32,10 +31,6 @@ func (n *Node) newClock() *logclock.Clock {
 		View:    n.views.Current,
 		Own:     n.wallClock,
 		Ask:     func(id machine.NodeID) { n.group.Tell(id, message.AskClock.Notification()) },
-		IsOlder: func(id machine.NodeID) bool {
-			version := n.host.Peer(id).Version // 0 before the first handshake
-			return version != 0 && version < peerversion.Clocks
-		},
 		Retry:   n.config.ElectionTimeout / clockRetries,
 		MaxAge:  clockTimeouts * n.config.ElectionTimeout,
 		Stopped: n.group.Stopped(),

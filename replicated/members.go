@@ -43,8 +43,7 @@ func (n *Node) Members() []Member { return peers.Locate(n.host, n.views.Current(
 //
 // A new voter is first added as a learner. It gets its vote, and the rest of the
 // change takes effect, only when it has applied what was committed when the leader
-// began to wait for it. If it or the leader runs release 6 or earlier, it
-// only has to store the log.
+// began to wait for it.
 //
 // The error matches ErrMembers if the change is invalid. Otherwise it matches
 // ErrNotApplied or ErrUnknown, and reports what the change was waiting for.

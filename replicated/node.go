@@ -71,9 +71,8 @@ type Node struct {
 	large    proposal.LargeCommands
 
 	// sharedSince is the version from which the application shares log entries, or 0.
-	// sharing means that they are in use, and runs has those that are being applied.
+	// runs has those that are being applied.
 	sharedSince uint64
-	sharing     atomic.Bool
 	runs        *shared.Table
 
 	reads *reads.Batcher
@@ -101,10 +100,8 @@ type Node struct {
 	stateParts
 
 	contact contact
-	// reconnects counts the connections to other nodes that were made or lost.
-	reconnects atomic.Uint64
-	seen       atomic.Pointer[Status] // the last Status that did not time out
-	closed     chan struct{}          // when Close has returned
+	seen    atomic.Pointer[Status] // the last Status that did not time out
+	closed  chan struct{}          // when Close has returned
 }
 
 const (

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/machine"
@@ -171,24 +170,10 @@ func (n *Node) send(b *proposal.Batch) {
 }
 
 // forward is route.Config.Forward.
-func (n *Node) forward(to machine.NodeID, features route.Features, id machine.RequestID, b *proposal.Batch) {
-	features |= impliedFeatures(n.host.Peer(to))
-	for _, m := range message.Forwards(n.rt.Now(), id, b, features, n.tracer.Encode(b.Trace)) {
+func (n *Node) forward(to machine.NodeID, id machine.RequestID, b *proposal.Batch) {
+	for _, m := range message.Forwards(n.rt.Now(), id, b, n.tracer.Encode(b.Trace)) {
 		n.group.Tell(to, m)
 	}
-}
-
-// impliedFeatures returns what a peer reads, going by its protocol version. So the first
-// commands for a new leader have their timeouts too, without which no result would expire.
-func impliedFeatures(peer transport.PeerStats) route.Features {
-	switch {
-	case peer.Version < deadline.ProtocolVersion:
-		return 0
-	case !peer.Connected:
-		// It may come back with an older release, but only release 2 would drop a timeout.
-		return route.Timeouts
-	}
-	return route.Timeouts | route.Traces | route.Batches
 }
 
 // appendToLog passes a proposal to the machine. Unless inTerm is nil, the machine must

@@ -117,7 +117,6 @@ func TestHalfFramesAreBoundedAndDoNotStopClients(t *testing.T) {
 	})
 }
 
-// The forward has no timeout, like that of a released client.
 func TestRequestsBeyondTheNodesLimitAreNotApplied(t *testing.T) {
 	withTalker(t, func(t *testing.T, n *Node, _ *transporttest.Net, connect func() net.Conn) {
 		f := frame.New(connect())
@@ -162,7 +161,6 @@ func TestResultsForAClientThatDoesNotReadAreBounded(t *testing.T) {
 	})
 }
 
-// Release 20c9781 served queries of any size that fits into a frame.
 func TestAQueryMayBeLargerThanACommand(t *testing.T) {
 	sample.Deep(t)
 	withTalker(t, func(t *testing.T, _ *Node, network *transporttest.Net, _ func() net.Conn) {

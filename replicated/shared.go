@@ -3,15 +3,14 @@ package replicated
 import (
 	"fmt"
 
-	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/rsm"
-	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // This file decides whether commands may share log entries. Every node can apply such
-// entries, whatever its application. An earlier release would skip them, and only a
-// required version of the application makes it stop instead.
+// entries, whatever its application. But an application's build that was made with
+// release 6 or earlier would skip them, and only a required version keeps such a build
+// from being started on the log again.
 
 // sharedEntriesVersion returns the version from which an application shares entries, or 0
 // if it does not.
@@ -45,34 +44,5 @@ func (n *Node) runLength() int {
 
 // sharesEntries reports whether commands may share log entries. Once true, it stays so.
 func (n *Node) sharesEntries() bool {
-	if n.sharing.Load() {
-		return true
-	}
-	if n.sharedSince == 0 || n.versions.Required() < n.sharedSince {
-		return false
-	}
-	// The active version suffices, unless the application has reused one that a build
-	// with an earlier release has too. A shared entry in the log shows that some node has
-	// ruled this out, so a member that is down does not slow down the others.
-	if n.applier.SawSharedEntry() || n.membersReadSharedEntries() {
-		n.sharing.Store(true)
-	}
-	return n.sharing.Load()
-}
-
-// membersReadSharedEntries reports whether the last handshake of each member that applies
-// entries has shown a release that knows shared ones.
-func (n *Node) membersReadSharedEntries() bool {
-	v := n.views.Current()
-	if _, isMember := replog.Find(v.Members, v.Self); !isMember {
-		return false // it may know none of the members
-	}
-	for _, members := range [][]replog.Member{v.Members, v.Outgoing} {
-		for _, m := range members {
-			if m.ID != v.Self && m.Kind != replog.Witness && n.host.Peer(m.ID).Version < peerversion.SharedEntries {
-				return false
-			}
-		}
-	}
-	return true
+	return n.sharedSince != 0 && n.versions.Required() >= n.sharedSince
 }

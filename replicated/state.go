@@ -31,8 +31,7 @@ type stateParts struct {
 	comparison *compare.Monitor
 	verifier   *verify.Verifier
 	// versions checks the application's version on all members.
-	versions      *appversion.Checker
-	versionFilter *appversion.Filter
+	versions *appversion.Checker
 	// activator activates a version without an operator.
 	activator *appversion.Activator
 	// used means that a client has registered in the applied entries.
@@ -74,7 +73,6 @@ func (n *Node) connectState() {
 	n.comparison = n.newMonitor()
 	n.verifier = n.newVerifier()
 	n.versions = n.newVersionChecker()
-	n.versionFilter = n.newVersionFilter()
 	n.activator = n.newActivator()
 	n.clock = n.newClock()
 

@@ -32,7 +32,8 @@ var ErrVersion = appversion.ErrVersion
 //
 // A member that is down and has announced no version makes the call wait two
 // election timeouts, and fail. In a cluster that release 3 or an earlier one
-// has founded, no initial member is exempt.
+// has founded, no initial member is exempt, because its nodes have stored no
+// record of whom they have met.
 func (n *Node) DoVersion(ctx context.Context, version uint64, command string) (string, error) {
 	if err := n.versions.Require(ctx, version); err != nil {
 		return "", session.GaveUp(rsm.NotApplied, err)
@@ -49,17 +50,6 @@ func (n *Node) newVersionChecker() *appversion.Checker {
 		Founders:    n.initialMembers,
 		NeverJoined: n.host.Internal(private.Key{}).NeverJoined,
 		Stopped:     n.group.Stopped(),
-	})
-}
-
-func (n *Node) newVersionFilter() *appversion.Filter {
-	return appversion.NewFilter(appversion.FilterConfig{
-		GroupID:     n.number,
-		Logger:      n.config.Logger,
-		Required:    n.versions.Required,
-		Founders:    n.initialMembers,
-		Upgraded:    n.host.Upgraded,
-		Unannounced: n.comparison.Unannounced,
 	})
 }
 
@@ -97,20 +87,6 @@ func (n *Node) observeLog() {
 	if n.clock != nil {
 		n.clock.Observe(replica.Time())
 	}
-}
-
-// Ignores implements host.Filter.
-func (n application) Ignores(from machine.NodeID) bool {
-	n.noteContact(from)
-	v := n.views.Current()
-	leads := v.Leads()
-	n.versionFilter.LogWithheld(from, leads)
-	return n.versionFilter.Ignores(from, v.Members, leads)
-}
-
-// Withholds makes the host drop the messages to a node.
-func (n application) Withholds(_ private.Key, to machine.NodeID) bool {
-	return n.versionFilter.Withholds(to, n.views.Current().Leads())
 }
 
 // requireFor serves a client's RequireVersion. The outcome is Malformed, with the

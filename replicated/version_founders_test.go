@@ -1,14 +1,11 @@
 package replicated_test
 
 import (
-	"net"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -110,40 +107,5 @@ func TestAClusterOfAnOldReleaseWaitsForAllFounders(t *testing.T) {
 		defer s.close(first, s.startNewer(two))
 		_, err := first.DoVersion(t.Context(), 1, "1")
 		require.ErrorIs(t, err, replicated.ErrVersion)
-	})
-}
-
-// logMessages is a transport.Handler that counts the messages of the log of group 1.
-type logMessages struct{ atomic.Int64 }
-
-func (l *logMessages) Message(_ machine.NodeID, channel uint64, _ []byte) {
-	if channel == 2 {
-		l.Add(1)
-	}
-}
-
-func (l *logMessages) Part(machine.NodeID, uint64, []byte, []byte) { l.Add(1) }
-func (*logMessages) Serve(_ string, conn net.Conn)                 { conn.Close() }
-
-// A bare transport sends no settings in its handshake, like a node of 20c9781.
-func TestALateFounderOf20c9781GetsNoEntries(t *testing.T) {
-	inBubble(t, func(t *testing.T, s sums) {
-		first := s.startNewer(s.config(1, 1, 2, 3))
-		defer s.close(first, s.startNewer(s.config(2, 1, 2, 3)))
-		_, err := first.DoVersion(t.Context(), 1, "1")
-		require.NoError(t, err)
-		time.Sleep(10 * time.Second) // virtual: failed dials discard what was queued before
-
-		c := s.config(3, 1, 2, 3)
-		var received logMessages
-		old, err := transport.Start(transport.Config{
-			Self: 3, Cluster: c.Cluster, Listen: c.Peers[3], Peers: c.Peers, Network: c.Network, Handler: &received,
-		})
-		require.NoError(t, err)
-		defer func() { require.NoError(t, old.Close()) }()
-		time.Sleep(10 * time.Second)
-		s.add(first, "1", "2")
-		require.True(t, old.Stats()[1].Connected)
-		require.Zero(t, received.Load())
 	})
 }

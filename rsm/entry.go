@@ -41,9 +41,9 @@ type (
 		Data string
 	}
 	// RequireVersion activates a version of a [Versioned] application: all replicas
-	// need at least this version from now on. Release 2 ignores the entry,
-	// and rejects later snapshots, so a host must not propose it before all
-	// replicas have announced that version.
+	// need at least this version from now on. A replica with a lower one stops at
+	// the entry, so a host must not propose it before all replicas have announced
+	// that version.
 	RequireVersion struct{ Version uint64 }
 )
 

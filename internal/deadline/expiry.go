@@ -8,8 +8,8 @@ import (
 
 // A deadline crosses the wire in three steps, which are the same for all services:
 //
-//  1. The caller sends its [Remaining] time with the request, in a form that older
-//     releases ignore. It sends no instant, since the clocks have no common origin.
+//  1. The caller sends its [Remaining] time with the request. It sends no instant,
+//     since the clocks have no common origin.
 //  2. The receiver turns that into an [Expiry] on its own clock.
 //  3. Its send queue drops a response that has not begun by then. A response that has
 //     begun is finished, because the stream cannot skip the rest.
@@ -20,11 +20,6 @@ const (
 	// SmallResponse is the size in bytes up to which a result is sent even if it has
 	// expired. It costs little more than its request did.
 	SmallResponse = 256
-	// ProtocolVersion is the first version of package transport's protocol in which a node
-	// forwards only timeouts that a caller has set. The releases from 3 to 5
-	// also forward one that they have assumed for a client of release 2. A node of this
-	// version also reads timeouts, spans and batches without announcing them.
-	ProtocolVersion = 5
 )
 
 // Remaining converts a deadline for a request. Zero means none in both forms.

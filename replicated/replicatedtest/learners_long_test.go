@@ -64,24 +64,3 @@ func TestALearnerAmongManyIsCompared(t *testing.T) {
 		require.GreaterOrEqual(t, len(c.diverged(t, 8).Peers), 2, "it has asked voters besides the leader")
 	})
 }
-
-// A witness also decodes the members, although it compares no results.
-func TestGrowingBeyond64MembersWaitsForWitnesses(t *testing.T) {
-	runFarm(t, replicated.Raft, 2, func(t *testing.T, f *farm) {
-		members := []replicated.Member{{ID: 1}, {ID: 2}, {ID: 3, Kind: replicated.Witness, Address: addressOf(3)}}
-		f.open(3)
-		require.NoError(t, f.first[1].Change(f.within(time.Minute), members...))
-		time.Sleep(5 * time.Second) // virtual: all learn that the change is committed
-		for id := range machine.NodeID(3) {
-			f.crash(id + 1)
-		}
-		f.open(1)
-		f.open(2)
-		for id := machine.NodeID(4); id <= 65; id++ {
-			members = append(members, replicated.Member{ID: id, Kind: replicated.Learner, Address: addressOf(id)})
-		}
-		require.ErrorContains(t, f.first[1].Change(f.within(10*time.Second), members...), "node 3 has not")
-		f.open(3)
-		require.NoError(t, f.first[1].Change(f.within(time.Minute), members...))
-	})
-}

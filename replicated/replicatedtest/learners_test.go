@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// A member that has announced no version may be unable to decode more than 64.
+// The limit of 64 is only for voters and witnesses.
 func TestGrowingBeyond64Members(t *testing.T) {
 	farmsOfBothLogs(t, 1, func(t *testing.T, f *farm) {
 		members := []replicated.Member{{ID: 1}}
@@ -18,11 +18,6 @@ func TestGrowingBeyond64Members(t *testing.T) {
 			members = append(members, replicated.Member{ID: id, Kind: replicated.Learner, Address: addressOf(id)})
 		}
 		n := f.first[1]
-		require.NoError(t, n.Change(soon(t), members[:2]...))
-		err := n.Change(f.within(time.Second+time.Microsecond), members...) // a deadline at the instant of a retry gives ErrUnknown
-		require.ErrorIs(t, err, replicated.ErrNotApplied)
-		require.ErrorContains(t, err, "node 2 has not")
-		f.open(2)
 		require.NoError(t, n.Change(f.within(time.Minute), members...))
 		f.open(65)
 		f.add(f.first[65], 1)

@@ -3,22 +3,16 @@
 package replicatedtest_test
 
 import (
-	"path"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
-	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 func TestCommandWaitsForTheVersionOfAllMembers(t *testing.T) {
@@ -73,29 +67,6 @@ func TestCommandFollowsTheLastRestartAtOnce(t *testing.T) {
 		result, err := c.Node(1).DoVersion(soon(t), 2, "double")
 		require.NoError(t, err)
 		require.Equal(t, "10", result)
-	})
-}
-
-// A bare host announces no version, like a node of 20c9781.
-func TestLearnerWithoutAVersionGetsNoEntries(t *testing.T) {
-	onEachFleet(t, func(t *testing.T, c *fleet) {
-		_, err := c.Node(1).DoVersion(soon(t), 1, "0")
-		require.NoError(t, err)
-		h, err := host.Open(host.Config{
-			ID: 4, Cluster: "tenet", Listen: "old:1", Peers: replicated.Peers{1: c.config.Peers[1], 4: "old:1"}, Dynamic: true, Join: true,
-			Settings: "log " + path.Base(t.Name()), SegmentBytes: 1 << 16, Folder: disktest.New(1).Folder(), Network: c.Network.Host("old"),
-		})
-		require.NoError(t, err)
-		defer func() { require.NoError(t, h.Close()) }()
-		log, err := c.config.Log(replicated.LogConfig{Nodes: h.Identity().Nodes, Join: true, ElectionTimeout: time.Second})
-		require.NoError(t, err)
-		g, err := h.Recover(host.GroupConfig{ID: 1, Protocol: log, Codec: log.Codec()})
-		require.NoError(t, err)
-		require.NoError(t, g.Start(host.NewRunner(g, 1)))
-		require.Error(t, c.Node(1).Add(limited(t, 10*time.Second), replicated.Member{ID: 4, Address: "old:1"}))
-		_, problems := c.settled(t, c.Leader())
-		require.Contains(t, problems, "node 4 gets no entries")
-		require.NoError(t, g.Look(soon(t), func(m machine.Machine) { assert.Zero(t, m.(replog.Node).State().Committed) }))
 	})
 }
 

@@ -21,8 +21,7 @@ var (
 
 // The limits of a list of members.
 const (
-	// MostMembers is the largest number of voters and witnesses. Release 2
-	// also counts learners, and cannot decode a longer list.
+	// MostMembers is the largest number of voters and witnesses.
 	MostMembers = 64
 	// MostWithLearners is the largest number of members of all kinds.
 	MostWithLearners = 1024

@@ -3,11 +3,8 @@
 package remedies
 
 import (
-	"fmt"
 	"slices"
 	"time"
-
-	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
@@ -63,27 +60,6 @@ var _ = register(
 		harmless: func(w *world) {
 			losePower(w)
 			w.must(compactThroughClient(w))
-		},
-	},
-	remedy{
-		name:   "a dead member that prevents a large group",
-		advice: []string{"start, upgrade or remove it"},
-		on:     bothLogs,
-		cause: func(w *world) {
-			w.crash(2)
-			w.restart(1, 3) // they forget which version node 2 has announced
-			w.write(1)
-			w.refused(exceedSmallGroup(w))
-		},
-		follow: func(w *world) {
-			w.must(w.replica(1).Remove(w.ctx(), 2))
-			w.must(exceedSmallGroup(w))
-		},
-		harmless: func(w *world) {
-			w.crash(2)
-			w.write(1)
-			w.must(exceedSmallGroup(w))
-			w.start(2)
 		},
 	},
 	remedy{
@@ -253,21 +229,6 @@ func addMember(w *world, kind replog.Kind) {
 	id := w.newJoiner()
 	w.start(id)
 	w.must(w.replica(1).Add(w.ctx(), replicated.Member{ID: id, Address: w.address(id), Kind: kind}))
-}
-
-// exceedSmallGroup adds replog.MostMembers learners in one change. They do not run, since
-// that would take minutes, so it removes them again.
-func exceedSmallGroup(w *world) error {
-	before := w.replica(1).Members()
-	larger := slices.Clone(before)
-	for i := range nodeID(replog.MostMembers) {
-		larger = append(larger, replicated.Member{ID: 100 + i, Address: fmt.Sprintf("learner%d:1", i), Kind: replicated.Learner})
-	}
-	if err := w.replica(1).Change(w.ctx(), larger...); err != nil {
-		return err
-	}
-	require.Len(w.t, w.replica(1).Members(), len(larger))
-	return w.replica(1).Change(w.ctx(), before...)
 }
 
 // changeWholeStore is "tenet node remove". Without nodes, it is "tenet node add" for a member.

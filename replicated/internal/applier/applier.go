@@ -7,7 +7,6 @@ package applier
 import (
 	"fmt"
 	"io"
-	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
@@ -85,7 +84,7 @@ type Config struct {
 }
 
 // Applier applies entries. Its own methods are for one goroutine, except for Look,
-// Snapshot, HasStopped, RunLength and SawSharedEntry.
+// Snapshot, HasStopped and RunLength.
 type Applier struct {
 	Queue
 	State
@@ -96,8 +95,6 @@ type Applier struct {
 	batch  batch
 	outbox outbox
 	speed  speed
-	// sawShared is for SawSharedEntry.
-	sawShared atomic.Bool
 	// resumed is nil except during Suspend. It is changed with the State's lock held.
 	resumed chan struct{}
 }

@@ -16,7 +16,6 @@ func (a *Applier) openShared(e replog.Entry) (data string, _ error) {
 	if !ok {
 		return e.Data, nil
 	}
-	a.sawShared.Store(true)
 	if entry.Follows != 0 {
 		// The entry that it follows may be waiting in the batch.
 		if err := a.flush(); err != nil {
@@ -34,6 +33,3 @@ func (a *Applier) openShared(e replog.Entry) (data string, _ error) {
 	a.batch.further += max(commands-1, 0)
 	return command, nil
 }
-
-// SawSharedEntry reports whether the log has had a shared entry since the node's start.
-func (a *Applier) SawSharedEntry() bool { return a.sawShared.Load() }

@@ -63,24 +63,3 @@ func TestRequireChecksAllMembers(t *testing.T) {
 		require.Equal(t, []string{Entry(2)}, proposed, name)
 	}
 }
-
-func TestOnlyALeaderWithARequirementFilters(t *testing.T) {
-	var required uint64
-	f := NewFilter(FilterConfig{
-		Required:    func() uint64 { return required },
-		Founders:    func() []machine.NodeID { return []machine.NodeID{1, 2} },
-		Upgraded:    func(id machine.NodeID) bool { return id == 1 },
-		Unannounced: func(id machine.NodeID) bool { return id != 4 },
-	})
-	members := append(replog.Voters(1, 2),
-		replog.Member{ID: 3, Kind: replog.Learner}, replog.Member{ID: 4, Kind: replog.Learner})
-	for _, required = range []uint64{0, 1} {
-		for _, leads := range []bool{false, true} {
-			filters := leads && required > 0
-			for _, m := range members {
-				require.Equal(t, filters && m.ID == 2, f.Withholds(m.ID, leads), "node %d", m.ID)
-				require.Equal(t, filters && m.ID == 3, f.Ignores(m.ID, members, leads), "node %d", m.ID)
-			}
-		}
-	}
-}

@@ -1,8 +1,7 @@
 // Package appversion keeps a command from reaching a member whose application is
 // too old for it. A [Checker] records a required version in the log once all members
 // have announced it, which activates that version. An [Activator] has that done
-// without a caller. A [Filter] keeps later entries from members that would not
-// stop at that record.
+// without a caller.
 package appversion
 
 import (

@@ -33,10 +33,6 @@ type comparer struct {
 	// loaded is the index of the snapshot or database from which the node has continued. It
 	// has computed only the later results.
 	loaded uint64
-	// inherited is the last index with a loose hash that an earlier process has stored. The
-	// bytes up to there may be those of another build, so they are not compared with a
-	// peer that knows only exact hashes.
-	inherited uint64
 	// verdict is set once a majority has contradicted this node.
 	verdict  *Verdict
 	transmit func(to machine.NodeID, text string)
@@ -146,7 +142,6 @@ func (c *comparer) restored(index uint64) {
 	c.loaded = index
 	c.epochStart = c.serial
 	c.stored = max(c.stored, index)
-	c.inherited = 0
 	c.hashes.Clear()
 	for _, p := range c.peers {
 		p.comparison = comparison{}
@@ -256,18 +251,9 @@ func (c *comparer) receive(from machine.NodeID, m message) (news bool) {
 	news = p.Announcement != m.Announcement
 	p.Announcement = m.Announcement
 	p.serial = m.serial
-	p.next = max(p.next, c.comparableAfter(m.Announcement))
 	c.checkState()
 	c.receiveResponse(p, m)
 	return news
-}
-
-// comparableAfter returns the index after which results may be compared with a peer.
-func (c *comparer) comparableAfter(peer Announcement) uint64 {
-	if peer.knowsLoose() {
-		return 0
-	}
-	return c.inherited
 }
 
 func (c *comparer) respond(requester machine.NodeID, request message) {
@@ -276,10 +262,6 @@ func (c *comparer) respond(requester machine.NodeID, request message) {
 	}
 	m := message{echo: request.serial, vote: request.vote}
 	from := max(request.from, c.hashes.Base())
-	// An inquiry is about whether a command was executed, which any hash shows.
-	if !request.isInquiry() {
-		from = max(from, c.comparableAfter(request.Announcement))
-	}
 	to := min(request.to, c.hashes.Last())
 	if from < to {
 		m.from = from
@@ -292,8 +274,6 @@ func (c *comparer) respond(requester machine.NodeID, request message) {
 		}
 	}
 	switch {
-	case !request.knowsLoose():
-		m.loose = nil
 	case from < min(to, c.loaded):
 		m.loaded = c.loaded
 	case slices.Equal(m.loose, m.digests):
@@ -348,7 +328,7 @@ func (c *comparer) compareDigests(p *peer, m message) {
 		}
 		if p.first == 0 {
 			p.first = to
-			p.firstIsLoaded = to <= c.loaded || m.mayBeLoaded(to)
+			p.firstIsLoaded = to <= c.loaded || m.hasLoaded(to)
 		}
 		p.latest = to
 		// Many of the following results differ too. One in each round is enough.

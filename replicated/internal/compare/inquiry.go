@@ -5,13 +5,11 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 )
 
 // An inquiry requests the hashes of results that the requester does not have yet. It is
-// a request with one digest, which has no meaning. Releases up to 5 ignore that
-// digest, and respond with maxParts hashes from their window. Later ones prefer
-// Config.Recall, and send up to maxRecalled.
+// a request with one digest, which has no meaning. A node responds with up to
+// maxRecalled hashes from Config.Recall, or else with maxParts from its window.
 //
 // Both messages have the flag of a vote, which keeps the response out of the comparison
 // of ranges.
@@ -48,8 +46,8 @@ func (a Answer) End() uint64 {
 	return end
 }
 
-// Full reports whether the node's record may go on. It is false for a node of an earlier
-// release, whose short answers are not worth a round trip each.
+// Full reports whether the node's record may go on. It is false for the short answers
+// from a window, which are not worth a round trip each.
 func (a Answer) Full() bool { return len(a.Hashes) == maxRecalled }
 
 // Hash returns the node's hash of a result, or 0 if it has none.
@@ -166,11 +164,6 @@ func (c *comparer) answerFromRecord(requester machine.NodeID, request message) b
 	// A database may have hashes from before the record began.
 	if from > request.from && c.hashes.Has(request.from, request.from+1) {
 		return false
-	}
-	if !request.knowsLoose() {
-		for i, hash := range hashes {
-			hashes[i] = resulthash.ForEarlierRelease(hash)
-		}
 	}
 	// A single digest would count as a vote, but these need not be the current results.
 	if len(hashes) == 1 {

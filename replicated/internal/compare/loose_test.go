@@ -5,7 +5,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -29,21 +28,6 @@ func (w *comparers) applyResult(i int, last uint64, text string, typed bool) {
 			pair.Loose = resulthash.Loose(index, exact, text)
 		}
 		hashes.AddPair(index, pair)
-	}
-}
-
-// downgrade makes a node one of release dd5ee4ed, which rejects loose digests.
-func (w *comparers) downgrade(i int) {
-	w.nodes[i].self.Epoch &^= looseEpoch
-	id := w.nodes[i].id
-	for _, c := range w.nodes {
-		transmit := c.transmit
-		c.transmit = func(to machine.NodeID, text string) {
-			m, err := decode(text)
-			require.NoError(w.t, err)
-			require.False(w.t, to == id && m.loose != nil, "an earlier release gets loose digests")
-			transmit(to, text)
-		}
 	}
 }
 
@@ -74,40 +58,4 @@ func TestOneRoundComparesResultsOfBothKinds(t *testing.T) {
 	require.NotNil(t, w.nodes[1].verdict, "two orders of the fields make a majority")
 	require.Nil(t, w.nodes[0].verdict)
 	require.Nil(t, w.nodes[2].verdict)
-}
-
-func TestAnEarlierReleaseMakesTheClusterCompareBytes(t *testing.T) {
-	w := newComparers(t, 3, 1000)
-	w.downgrade(0)
-	for i, text := range []string{ordered, ordered, reordered} {
-		w.applyResult(i, 50, ordered, i != 0)
-		w.applyResult(i, 100, text, i != 0)
-	}
-	w.round()
-	require.Nil(t, w.nodes[0].verdict)
-	require.Nil(t, w.nodes[1].verdict)
-	require.NotNil(t, w.nodes[2].verdict)
-	require.EqualValues(t, 51, w.nodes[2].verdict.Index)
-}
-
-// Two databases have hashes from before the fields were reordered. Then a node of an earlier
-// release joins, and executes those commands with today's build.
-func TestAnEarlierReleaseIsNotComparedWithTheBytesOfAnEarlierBuild(t *testing.T) {
-	w := newComparers(t, 3, 1000)
-	w.downgrade(0)
-	for i := 1; i <= 2; i++ {
-		w.applyResult(i, 50, ordered, true)
-		w.nodes[i].inherited = w.nodes[i].hashes.LastLoose()
-	}
-	for i := range w.nodes {
-		w.applyResult(i, 100, reordered, i != 0)
-	}
-	w.round()
-	w.requireAgreement(100)
-
-	for i, text := range []string{changed, reordered, reordered} {
-		w.applyResult(i, 101, text, i != 0)
-	}
-	w.round()
-	require.NotNil(t, w.nodes[0].verdict, "later results are compared")
 }

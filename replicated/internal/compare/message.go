@@ -14,8 +14,7 @@ const Format = resulthash.Format
 // maxParts is how many digests a response has at most, unless it is one to an inquiry.
 const maxParts = 16
 
-// looseEpoch is set in the epochs of a node that knows loose hashes. Releases up to 6
-// never set it, and reject a message with any further field.
+// looseEpoch is set in every epoch. Without it, a node of release 7 sends no loose digests.
 const looseEpoch = 1 << 63
 
 // message is how nodes announce their versions and compare their results and
@@ -30,11 +29,10 @@ type message struct {
 	// the part of that range that its sender knows, divided into equal parts.
 	from, to uint64
 	digests  []uint64
-	// loose has the digests of the loose hashes. It is nil if the recipient does not know
-	// them, and may be if it would equal digests.
+	// loose has the digests of the loose hashes. It may be nil if it would equal digests.
 	loose []uint64
-	// loaded is the sender's comparer.loaded, if the digests cover results up to there, and
-	// the recipient knows loose hashes. Otherwise it is 0. Only a message with loose has it.
+	// loaded is the sender's comparer.loaded, if the digests cover results up to there.
+	// Otherwise it is 0. Only a message with loose has it.
 	loaded uint64
 	// vote means that the range is one index at which two nodes are known to differ.
 	vote bool
@@ -64,9 +62,6 @@ type Announcement struct {
 // Announced is false for a peer from which no message has arrived.
 func (a Announcement) Announced() bool { return a.Epoch != 0 }
 
-// knowsLoose reports whether the sender's release knows loose hashes.
-func (a Announcement) knowsLoose() bool { return a.Epoch&looseEpoch != 0 }
-
 // StateDigest is the result of hashing the state at an index. While the node is
 // hashing, Digest and Problem are empty.
 type StateDigest struct {
@@ -91,15 +86,9 @@ func (m *message) pair(i int) resulthash.Pair {
 	return resulthash.Pair{Exact: m.digests[i], Loose: m.looseDigests()[i]}
 }
 
-// mayBeLoaded reports whether the sender may have read the hash of a result from its disk,
+// hasLoaded reports whether the sender has read the hash of a result from its disk,
 // instead of computing it.
-func (m *message) mayBeLoaded(index uint64) bool {
-	if !m.knowsLoose() {
-		// Such a release does not say. Its Passed is at least the index of its snapshot.
-		return index <= m.Passed
-	}
-	return index <= m.loaded
-}
+func (m *message) hasLoaded(index uint64) bool { return index <= m.loaded }
 
 func (m *message) looseDigests() []uint64 {
 	if m.loose == nil {

@@ -148,7 +148,6 @@ func (m *Monitor) Restored(index uint64, own resulthash.Page) {
 	defer m.mu.Unlock()
 	c.restored(index)
 	c.hashes.AddPage(own)
-	c.inherited = c.hashes.LastLoose()
 	signal(m.news)
 }
 

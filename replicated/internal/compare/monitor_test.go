@@ -115,5 +115,5 @@ func TestHashingNeedsTheEpochAndAnIdleNode(t *testing.T) {
 	announce(m, 2, Announcement{Epoch: 1, State: StateDigest{Index: 5, Digest: "other"}})
 	status := m.Status()
 	require.True(t, status.Disputed())
-	require.Equal(t, []string{"the state of node 2 at log index 5 differs from this node's"}, status.Problems(nil))
+	require.Equal(t, []string{"the state of node 2 at log index 5 differs from this node's"}, status.Problems())
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // settleTimeouts is for how many election timeouts a silent peer is waited for. Its host
-// may run although its group has stopped, and release 2 compares no results.
+// may run although its group has stopped.
 const settleTimeouts = 3
 
 // firstComparison is the state of Settle.

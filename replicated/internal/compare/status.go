@@ -86,9 +86,8 @@ func (s Status) Disputed() bool {
 	})
 }
 
-// Problems describes what needs an operator's attention. learners are those among
-// the replicas, as far as the caller knows them.
-func (s Status) Problems(learners []machine.NodeID) (problems []string) {
+// Problems describes what needs an operator's attention.
+func (s Status) Problems() (problems []string) {
 	add := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
 	if s.Diverged != 0 {
 		add("the node has diverged from a majority of the voters at log index %d: see its error", s.Diverged)
@@ -107,9 +106,6 @@ func (s Status) Problems(learners []machine.NodeID) (problems []string) {
 		case r.Announced && r.Version < s.RequiredVersion:
 			add("node %d runs version %d of the application, but the log requires %d: upgrade it",
 				r.ID, r.Version, s.RequiredVersion)
-		case !r.Announced && s.RequiredVersion > 0 && slices.Contains(learners, r.ID):
-			add("node %d gets no entries until it announces its version, "+
-				"because the log requires version %d: start or upgrade it", r.ID, s.RequiredVersion)
 		}
 	}
 	return problems
@@ -118,7 +114,7 @@ func (s Status) Problems(learners []machine.NodeID) (problems []string) {
 // logProblems logs each problem once, for as long as it lasts.
 func (m *Monitor) logProblems() {
 	c := m.lock()
-	problems := c.status(m.config.RequiredVersion()).Problems(nil)
+	problems := c.status(m.config.RequiredVersion()).Problems()
 	logged := m.logged
 	m.logged = problems
 	m.mu.Unlock()

@@ -70,6 +70,5 @@ func (m *Monitor) LoadRecords(record func(uint32) (string, error), applied uint6
 	c.self.Passed = applied
 	c.loaded = applied
 	err = c.hashes.Load(record, applied)
-	c.inherited = c.hashes.LastLoose()
 	return c.hashes.Last(), err
 }

@@ -51,14 +51,6 @@ func (c *comparer) survey() Survey {
 	return Survey{Members: c.members, Self: Replica{ID: c.id, Announcement: c.self}, Peers: peers}
 }
 
-// Unannounced reports whether a node is a peer from which no message has arrived.
-func (m *Monitor) Unannounced(id machine.NodeID) bool {
-	c := m.lock()
-	defer m.mu.Unlock()
-	p := c.peer(id)
-	return p != nil && !p.Announced()
-}
-
 // Poll requests the announcements of all peers, and waits for them for up to two
 // election timeouts. It does not wait for an unreachable peer that has announced at
 // least this version. A peer has responded if its Echo exceeds serial.

@@ -33,9 +33,6 @@ func (c *comparer) receiveVote(voter *peer, m message) {
 	if !c.hashes.Has(index-1, index) {
 		return // the window has moved on since the request
 	}
-	if index <= c.comparableAfter(m.Announcement) {
-		return
-	}
 	if voter.votes == nil {
 		voter.votes = map[uint64]resulthash.Pair{}
 	}
@@ -44,9 +41,6 @@ func (c *comparer) receiveVote(voter *peer, m message) {
 	if resulthash.CommandsDiffer(own.Exact, m.digests[0]) {
 		voter.logsDiffer = true
 	}
-	// A voter of an earlier release disagrees with any other bytes, and those that have its
-	// bytes support it. So a new order of fields stops the first node that has it, and not
-	// the last one that knows no loose hashes.
 	for _, candidate := range c.peers {
 		value, voted := candidate.votes[index]
 		if !voted || value.Same(own) {

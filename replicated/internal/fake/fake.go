@@ -83,8 +83,5 @@ func (h Host) Peer(id machine.NodeID) transport.PeerStats { return h[id] }
 // Peers implements peers.Host.
 func (h Host) Peers() map[machine.NodeID]transport.PeerStats { return h }
 
-// Upgraded reports whether a peer is connected.
-func (h Host) Upgraded(id machine.NodeID) bool { return h[id].Connected }
-
 // Logger discards all messages.
 var Logger = slog.New(slog.DiscardHandler)

@@ -87,8 +87,9 @@ func (f *Finder) noticeMove() {
 	}
 }
 
-// learnFounders compares the founders that a node reports with the known ones. Only
-// they show that nodes of release 5 have founded a cluster again.
+// learnFounders compares the founders that a node reports with the known ones. Package
+// pinning learns only from a dial. If the client's last dial was before the founders had
+// met, only these reports show that the cluster was founded again.
 func (f *Finder) learnFounders(reported message.Founders) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -30,8 +30,8 @@ type search struct {
 	dials int
 	// refusals counts the permanent rejections in a row.
 	refusals int
-	// stranger is the last refusal of another cluster's node, or nil.
-	stranger error
+	// telling is the last refusal by a node of another cluster or release, or nil.
+	telling error
 }
 
 // candidate is the next step of a search.
@@ -73,8 +73,8 @@ func (f *Finder) Connected(ctx context.Context) (*link.Link, error) {
 		} else {
 			s.refusals = 0
 		}
-		if pinning.Refused(dialErr) {
-			s.stranger = fmt.Errorf("replicated: connect to %s: %w", c.address, dialErr)
+		if pinning.Refused(dialErr) || errors.Is(dialErr, transport.NoCommonVersion) {
+			s.telling = fmt.Errorf("replicated: connect to %s: %w", c.address, dialErr)
 		}
 		if err := f.reasonToStop(dialErr, s.refusals >= c.known); err != nil {
 			return nil, fmt.Errorf("replicated: connect to %s: %w", c.address, err)
@@ -83,8 +83,8 @@ func (f *Finder) Connected(ctx context.Context) (*link.Link, error) {
 		case <-sched.Case(f.rt, f.rt.After(pause)):
 		case <-sched.Case(f.rt, f.ctx.Done()): // nextCandidate reports it
 		case <-sched.Wait(f.rt, ctx.Done()):
-			if s.stranger != nil { // it tells more than an address that is down
-				return nil, fmt.Errorf("%w: %w", s.stranger, ctx.Err())
+			if s.telling != nil { // it tells more than an address that is down
+				return nil, fmt.Errorf("%w: %w", s.telling, ctx.Err())
 			}
 			return nil, fmt.Errorf("replicated: connect to %s: %w: %w", c.address, dialErr, ctx.Err())
 		}

@@ -52,8 +52,6 @@ type Conn struct {
 	rt   *sched.Scheduler
 	conn net.Conn
 	in   *bufio.Reader
-	// refused is the size of the last message that was too large.
-	refused uint32
 
 	// writing has a value while a message is written.
 	writing chan struct{}
@@ -94,33 +92,12 @@ func (c *Conn) Read() ([]byte, error) {
 	}
 	size := binary.BigEndian.Uint32(header)
 	if size > uint32(c.MaxRead) {
-		c.refused = size
 		return nil, fmt.Errorf("%w: it has %d bytes, expected at most %d", ErrTooLarge, size, c.MaxRead)
 	}
 	if size > bufferSize {
 		return c.readLarge(int(size))
 	}
 	return c.next(int(size))
-}
-
-// Skip continues after ErrTooLarge. It passes the first bytes of the message to wanted,
-// and discards the message if that returns true. Otherwise it returns ErrTooLarge again.
-func (c *Conn) Skip(first int, wanted func(head []byte) bool) error {
-	first = min(first, c.MaxRead)
-	head, err := c.next(first)
-	if err != nil {
-		return err
-	}
-	if !wanted(head) {
-		return ErrTooLarge
-	}
-	for left := int64(c.refused) - int64(first); left > 0; left -= pieceSize {
-		c.RenewReadDeadline()
-		if _, err := c.in.Discard(int(min(left, pieceSize))); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // Idle waits, without a timeout, until the next message begins.

@@ -125,7 +125,7 @@ func (s *Sender) update(ctx context.Context, c *client, v *view.View, due bool) 
 }
 
 // leaderAddress returns "" if the node is stalled or cannot forward, which makes
-// clients of all releases look for another node.
+// clients look for another node.
 func (s *Sender) leaderAddress(v *view.View) string {
 	if s.config.Stalled() || peers.CannotSendTo(s.config.Peers, v.Leader) {
 		return ""
@@ -179,8 +179,9 @@ func (s *Sender) sendFounders(ctx context.Context, c *client) {
 	c.conn.Post(ctx, known.Notification())
 }
 
-// forClients returns at most replog.MostMembers members, which is all that a client
-// of release 2 can decode. It leaves out learners, and overwrites members.
+// forClients returns at most replog.MostMembers members. That is enough to find the
+// leader, and bounds a message that each client gets every second. It leaves out
+// learners, and overwrites members.
 func forClients(members []replog.Member) []replog.Member {
 	excess := len(members) - replog.MostMembers
 	return slices.DeleteFunc(members, func(m replog.Member) bool {

@@ -16,7 +16,6 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// A client of release 20c9781 cannot decode more than 64 members.
 func TestClientsAreSentAllVotersAndSomeLearners(t *testing.T) {
 	var members []replog.Member
 	for id := range machine.NodeID(100) {

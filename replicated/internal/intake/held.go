@@ -14,8 +14,8 @@ import (
 // result. The retry, in a new session, is a reference: it has the token in place
 // of the data.
 //
-// Releases up to 3 ignore the token. A reference is Malformed for them, and
-// for a leader that does not have the data. The session then sends the data again.
+// A reference is Malformed for a leader that does not have the data. The session then
+// sends the data again.
 
 const (
 	maxHeldBytes = 2 * proposal.MaxCommand

@@ -4,7 +4,6 @@ package link
 
 import (
 	"context"
-	"errors"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -14,7 +13,6 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/frame"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
-	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -49,7 +47,6 @@ type Link struct {
 	leaderless atomic.Int64           // how many hellos in a row have named no leader
 	active     atomic.Bool            // see TakeActivity
 	returning  atomic.Bool            // see returnPing
-	features   atomic.Uint32          // the route.Features of the node
 	runLength  atomic.Int32           // the last message.RunLength
 
 	mu      sync.Mutex
@@ -88,9 +85,6 @@ func (l *Link) Address() string { return l.config.Address }
 
 // Limits returns those of the node's log.
 func (l *Link) Limits() rsm.Limits { return l.limits }
-
-// Features returns the message formats that the node has announced.
-func (l *Link) Features() route.Features { return route.Features(l.features.Load()) }
 
 // RunLength returns how many commands may share a log entry, or 0 if the node has not
 // allowed such entries.
@@ -131,25 +125,11 @@ func (l *Link) Read() (any, error) {
 		}
 	}
 	b, err := l.frames.Read()
-	if errors.Is(err, frame.ErrTooLarge) {
-		return l.readOversized()
-	}
 	if err != nil {
 		return nil, err
 	}
 	l.active.Store(true)
 	return message.Decode(b)
-}
-
-// readOversized reads past a result above the limit, which an older node sends. If the
-// connection were closed instead, the request would be retried at each node.
-func (l *Link) readOversized() (r message.Response, _ error) {
-	err := l.frames.Skip(message.HeadSize, func(head []byte) (ok bool) {
-		r, ok = message.DecodeOversized(head)
-		return ok
-	})
-	l.active.Store(true)
-	return r, err
 }
 
 // setIdleDeadline sets the timeout between two messages. A paused link has none. The

@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"net"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -119,25 +118,4 @@ func TestTheEndOfALink(t *testing.T) {
 			require.ErrorIs(t, err, io.EOF)
 		})
 	}
-}
-
-// Nodes of dd5ee4ed and earlier do not check the size of a result.
-func TestOversizedResultOfAnOlderNodeKeepsTheConnection(t *testing.T) {
-	proposal.ToClient.Bytes = 100_000
-	defer func() { proposal.ToClient.Bytes = proposal.MaxResult }()
-	l, node := newLink(t)
-	l.frames.MaxRead = proposal.ToClient.Bytes + message.HeadSize
-	huge := rsm.Outcome{Kind: rsm.Applied, Result: strings.Repeat("r", 200_000)}
-	go func() {
-		node.Post(t.Context(), message.Response{ID: 7, Outcome: huge})
-		node.Post(t.Context(), message.Response{ID: 8})
-		node.Post(t.Context(), message.Query{ID: 9, Text: huge.Result})
-	}()
-	for _, want := range []message.Response{{ID: 7, Outcome: proposal.ToClient.TooLarge(200_000)}, {ID: 8}} {
-		got, err := l.Read()
-		require.NoError(t, err)
-		require.Equal(t, want, got)
-	}
-	_, err := l.Read()
-	require.ErrorIs(t, err, frame.ErrTooLarge, "any other message")
 }

@@ -111,7 +111,7 @@ func (l *Link) Send(b *proposal.Batch) {
 	if resumed {
 		l.config.Resumed()
 	}
-	for _, m := range message.Forwards(l.rt.Now(), id, b, l.Features(), "") {
+	for _, m := range message.Forwards(l.rt.Now(), id, b, "") {
 		l.frames.Post(context.Background(), m)
 	}
 }
@@ -141,10 +141,9 @@ func (l *Link) Deliver(r message.Response) {
 		return
 	}
 	if r.ID == 0 {
-		l.features.Or(uint32(r.Feature()))
-		return
+		return // one of message.Announcements
 	}
-	// A batch gets single responses if it was sent as single forwards.
+	// A batch of one entry is sent as a Forward.
 	inBatch := l.settle(r.ID, r.Outcome)
 	if inBatch {
 		return

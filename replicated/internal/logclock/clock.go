@@ -35,8 +35,6 @@ type Config struct {
 	Own func() uint64
 	// Ask requests a reading from a node, which goes to Clock.Receive. It may be lost.
 	Ask func(machine.NodeID)
-	// IsOlder reports whether a node is known to run a release that does not respond to Ask.
-	IsOlder func(machine.NodeID) bool
 	// Retry is how soon Ask is repeated while too few voters have responded.
 	Retry time.Duration
 	// MaxAge is for how long a reading counts. With each second, it says more about this
@@ -143,9 +141,7 @@ func (c *Clock) clockOf(id machine.NodeID, v *view.View, now time.Time) uint64 {
 	if r, known := c.readings[id]; known && now.Sub(r.at) <= c.config.MaxAge {
 		return r.time + r.elapsed(now)
 	}
-	// The cluster must keep serving in a rolling upgrade, so the leader's clock stands in
-	// for that of an older release.
-	if id == v.Self || c.config.IsOlder(id) {
+	if id == v.Self {
 		return c.config.Own()
 	}
 	return 0

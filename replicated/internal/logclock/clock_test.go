@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/view"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -16,7 +15,6 @@ import (
 type fastLeader struct {
 	*Clock
 	begun time.Time
-	older bool
 }
 
 const beginning = 1_000_000
@@ -26,10 +24,9 @@ func newFastLeader() *fastLeader {
 	v := &view.View{Self: 1, Leader: 1}
 	v.Members = replog.Voters(1, 2, 3)
 	l.Clock = New(nil, Config{
-		View:    func() *view.View { return v },
-		Own:     func() uint64 { return beginning + uint64(time.Since(l.begun).Milliseconds()) },
-		IsOlder: func(machine.NodeID) bool { return l.older },
-		MaxAge:  5 * time.Second,
+		View:   func() *view.View { return v },
+		Own:    func() uint64 { return beginning + uint64(time.Since(l.begun).Milliseconds()) },
+		MaxAge: 5 * time.Second,
 	})
 	return l
 }
@@ -54,13 +51,5 @@ func TestAnOldReadingIsNoSecondOpinion(t *testing.T) {
 		require.Equal(t, l.rightTime(), l.Now())
 		require.Len(t, l.Problems(), 1)
 		require.Contains(t, l.Problems()[0], "the clock of node 1 is 2h10m55s ahead")
-	})
-}
-
-func TestOlderReleasesDoNotHoldCommandsBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		l := newFastLeader()
-		l.older = true
-		require.Equal(t, uint64(beginning), l.Now())
 	})
 }

@@ -47,7 +47,7 @@ func (e cannotApplyError) Error() string { return string(e) }
 func (cannotApplyError) Unwrap() error   { return ErrCannotApply }
 
 // cannotApply returns the outcome of an edit that a learner's failure has ended. It is
-// not Malformed, which would tell the callers of all releases that nothing has changed.
+// not Malformed, which would tell the caller that nothing has changed.
 func cannotApply(reason string) rsm.Outcome {
 	return rsm.Outcome{Kind: rsm.Unknown, Cached: true, Result: reason}
 }

@@ -90,9 +90,9 @@ func (attempt Editor) SetAddress(ctx context.Context, id machine.NodeID, address
 	})
 }
 
-// Rewrite applies a function to the members. It uses SetMembers, which leaders of all
-// releases understand. Each attempt lists the members after it has learned their
-// version, so the leader rejects it if another change has completed since.
+// Rewrite applies a function to the members. It uses SetMembers. Each attempt lists
+// the members after it has learned their version, so the leader rejects it if another
+// change has completed since.
 func (attempt Editor) Rewrite(ctx context.Context, change func([]replog.Member) ([]replog.Member, error)) error {
 	listAndSet := Editor(func(ctx context.Context, e message.Edit) (rsm.Outcome, error) {
 		listed, err := attempt(ctx, message.Edit{Verb: message.ListMembers})

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
@@ -30,7 +29,7 @@ type standing uint8
 const (
 	// behind means that the learner has not confirmed its target, or not recently.
 	behind standing = iota
-	// eligible means that it has, or that it runs a release that confirms nothing.
+	// eligible means that it has.
 	eligible
 	// failed means that it has reported a failure during the current call.
 	failed
@@ -119,11 +118,6 @@ func (l *learners) setTargets(ids []machine.NodeID, v *view.View, committed uint
 
 // standingOf returns the standing of a learner.
 func (l *learners) standingOf(id machine.NodeID) standing {
-	// Only a live connection shows the release, because a node that is down may come back
-	// with another one.
-	if peer := l.config.Peers.Peer(id); peer.Connected && peer.Version < peerversion.AppliedReports {
-		return eligible
-	}
 	p := l.record(id)
 	// A confirmation must last until the caller's next attempt runs. An older one may be
 	// from a build that the node no longer runs.

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/fake"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -24,18 +23,10 @@ func withLearner(connection transport.PeerStats) *learners {
 	return l
 }
 
-func TestOnlyAHandshakeExemptsAnOlderRelease(t *testing.T) {
-	const older = peerversion.AppliedReports - 1
-	for name, test := range map[string]struct {
-		connection transport.PeerStats
-		want       standing
-	}{
-		"an older release":        {transport.PeerStats{Connected: true, Version: older}, eligible},
-		"one that is down":        {transport.PeerStats{Version: older}, behind},
-		"a node that has not run": {transport.PeerStats{}, behind},
-		"a silent node":           {transport.PeerStats{Connected: true, Version: peerversion.AppliedReports}, behind},
-	} {
-		require.Equal(t, test.want, withLearner(test.connection).standingOf(2), name)
+func TestALearnerWithoutAReportIsBehind(t *testing.T) {
+	for _, connected := range []bool{false, true} {
+		l := withLearner(transport.PeerStats{Connected: connected})
+		require.Equal(t, behind, l.standingOf(2), "connected: %v", connected)
 	}
 }
 

@@ -88,9 +88,6 @@ func (p planner) planChange(before []replog.Member, e message.Edit) (machine.Op,
 	if err != nil {
 		return nil, Refusal(err)
 	}
-	if err := p.checkGrowth(before, after); err != nil {
-		return nil, Refusal(err)
-	}
 	// A change may end the term, and the caller then retries. The retry must
 	// not start another change, or this could repeat forever.
 	if !p.view.Changing && slices.Equal(before, after) {
@@ -180,31 +177,6 @@ func withNewVotersAsLearners(before, after []replog.Member) []replog.Member {
 	}
 	slices.SortFunc(extended, byID)
 	return extended
-}
-
-// checkGrowth refuses to exceed replog.MostMembers while a member may run release
-// 2, which cannot decode such a membership. Members that join later are ignored
-// by the leader until they have announced their version.
-func (p planner) checkGrowth(before, after []replog.Member) error {
-	if len(before) > replog.MostMembers {
-		return nil // an earlier change has passed this check
-	}
-	together := len(before)
-	for _, m := range after {
-		if _, known := replog.Find(before, m.ID); !known {
-			together++
-		}
-	}
-	if together <= replog.MostMembers {
-		return nil
-	}
-	for _, m := range before {
-		if m.ID != p.view.Self && !p.peers.Upgraded(m.ID) {
-			return fmt.Errorf("a group can exceed %d members only if all have announced their version, "+
-				"but node %d has not: start, upgrade or remove it", replog.MostMembers, m.ID)
-		}
-	}
-	return nil
 }
 
 // correctAddresses returns before with the new addresses of the learners that

@@ -6,7 +6,7 @@ import (
 )
 
 // The kinds of the notifications with which a leader learns whether it may promote a
-// learner. Nodes before peerversion.AppliedReports ignore them.
+// learner.
 const (
 	kindAppliedQuery  = 0x61736b
 	kindAppliedReport = 0x6170706c

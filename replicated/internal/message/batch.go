@@ -2,21 +2,14 @@ package message
 
 import (
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
-	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/rsm"
 )
-
-// A batch needs no new kind of log entry, so only the two ends of a link must know
-// its messages. A ForwardBatch goes only to a node that has announced ReadsBatches,
-// or whose protocol version implies it, and a ResponseBatch only in response to one.
-// Both hold only for the present connection.
 
 const (
 	// maxBatchBytes bounds the entries of a ForwardBatch.
@@ -29,7 +22,7 @@ const (
 	responseBytes = 64 << 10
 )
 
-// ForwardBatch stands for timed forwards with consecutive request IDs.
+// ForwardBatch stands for forwards with consecutive request IDs.
 type ForwardBatch struct {
 	ID       machine.RequestID
 	Entries  []string
@@ -42,28 +35,18 @@ type ResponseBatch struct {
 	Outcomes []rsm.Outcome
 }
 
-// Forwards returns the messages for a batch, in formats that their receiver reads.
-// span is that of b.Trace, or "".
-func Forwards(
-	now time.Time, id machine.RequestID, b *proposal.Batch, reads route.Features, span string,
-) []machine.Data {
-	if b.Assumed {
-		reads = 0 // the plainest format has no timeout, so the leader assumes one itself
-	}
-	if len(b.Entries) > 1 && reads&route.Batches != 0 {
+// Forwards returns the messages for a batch. span is that of b.Trace, or "".
+func Forwards(now time.Time, id machine.RequestID, b *proposal.Batch, span string) []machine.Data {
+	if len(b.Entries) != 1 {
 		return forwardBatches(now, id, b)
 	}
-	var messages []machine.Data
-	for i, entry := range b.Entries {
-		f := Forward{
-			ID:      id + machine.RequestID(i),
-			Entry:   entry,
-			Timeout: deadline.Remaining(now, b.Deadlines[i]),
-			Span:    span,
-		}
-		messages = append(messages, f.For(reads))
+	f := Forward{
+		ID:      id,
+		Entry:   b.Entries[0],
+		Timeout: deadline.Remaining(now, b.Deadlines[0]),
+		Span:    span,
 	}
-	return messages
+	return []machine.Data{f}
 }
 
 // forwardBatches divides a batch into messages of about forwardBytes.
@@ -122,23 +105,6 @@ func (f ForwardBatch) Batch(now time.Time, respond func(ResponseBatch)) *proposa
 		}
 	}
 	return b
-}
-
-// Responder returns the function that responds to a node's ForwardBatch.
-// reconnects counts the connections to other nodes that were made or lost.
-func Responder(reconnects *atomic.Uint64, send func(machine.Data)) func(ResponseBatch) {
-	seen := reconnects.Load()
-	return func(r ResponseBatch) {
-		if reconnects.Load() == seen {
-			send(r)
-			return
-		}
-		// The node may have restarted with an older release. All releases read
-		// single responses.
-		for i, o := range r.Outcomes {
-			send(Response{ID: r.ID + machine.RequestID(i), Outcome: o})
-		}
-	}
 }
 
 func (f ForwardBatch) String() string {

@@ -2,7 +2,6 @@ package message_test
 
 import (
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -11,16 +10,13 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
-	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/rsm"
 )
 
-func TestAnOlderNodeGetsABatchAsSingleForwards(t *testing.T) {
+func TestABatchKeepsItsDeadlines(t *testing.T) {
 	now := time.Now()
 	b := &proposal.Batch{Entries: []string{"a", "b"}, Deadlines: []time.Time{{}, now.Add(time.Second)}}
-	require.Equal(t, []machine.Data{message.Forward{ID: 8, Entry: "a", Timed: true}, message.Forward{ID: 9, Entry: "b", Timed: true, Timeout: time.Second}},
-		message.Forwards(now, 8, b, route.Timeouts, ""))
-	all := message.Forwards(now, 8, b, route.Timeouts|route.Batches, "")
+	all := message.Forwards(now, 8, b, "")
 	require.Len(t, all, 1)
 	m, err := message.Decode(all[0].AppendTo(nil))
 	require.NoError(t, err)
@@ -38,7 +34,7 @@ func TestALargeBatchIsForwardedInParts(t *testing.T) {
 	half := string(make([]byte, forwardBytes/2))
 	b := &proposal.Batch{Entries: []string{half, half, "c"}, Deadlines: make([]time.Time, 3)}
 	require.Equal(t, []machine.Data{message.ForwardBatch{8, b.Entries[:2], make([]time.Duration, 2)}, message.ForwardBatch{10, b.Entries[2:], make([]time.Duration, 1)}},
-		message.Forwards(time.Now(), 8, b, route.Batches, ""))
+		message.Forwards(time.Now(), 8, b, ""))
 }
 
 func TestOnlyACallWithADeadlineIsForwardedWhole(t *testing.T) {
@@ -60,22 +56,11 @@ func TestOnlyACallWithADeadlineIsForwardedWhole(t *testing.T) {
 			Continues: test.continues,
 		}
 		var sizes []int
-		for _, m := range message.Forwards(now, 8, b, route.Batches, "") {
+		for _, m := range message.Forwards(now, 8, b, "") {
 			sizes = append(sizes, len(m.(message.ForwardBatch).Entries))
 		}
 		require.Equal(t, test.sizes, sizes, test.name)
 	}
-}
-
-func TestANodeThatMayHaveRestartedGetsSingleResponses(t *testing.T) {
-	var reconnects atomic.Uint64
-	var sent []machine.Data
-	respond := message.Responder(&reconnects, func(m machine.Data) { sent = append(sent, m) })
-	outcomes := []rsm.Outcome{{Result: "a"}, {Result: "b"}}
-	respond(message.ResponseBatch{8, outcomes})
-	reconnects.Add(1)
-	respond(message.ResponseBatch{10, outcomes})
-	require.Equal(t, []machine.Data{message.ResponseBatch{8, outcomes}, message.Response{10, outcomes[0]}, message.Response{11, outcomes[1]}}, sent)
 }
 
 func TestLargeResultsOfABatchGoInSeveralMessages(t *testing.T) {

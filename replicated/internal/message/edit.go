@@ -16,7 +16,6 @@ import (
 // invalid. After NotApplied or Unknown, the caller retries. Result holds the
 // reason for a failure, and Seq the leader's membership version, or 0. Unknown
 // with Cached means that a learner cannot apply the log, so a retry is useless.
-// Callers of release 6 and earlier retry nevertheless.
 type Edit struct {
 	ID   machine.RequestID
 	Verb Verb

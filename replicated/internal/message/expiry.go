@@ -12,8 +12,7 @@ import (
 // An expired result is replaced by an outcome after which a caller retries. So the caller
 // gets back the permit of its command, and one that still waits gets its result after all.
 
-// Remaining is how long the caller of the next Query on a connection still waits. It is
-// a notification, so that it can be sent before the node has announced any format.
+// Remaining is how long the caller of the next Query on a connection still waits.
 type Remaining time.Duration
 
 // Notification returns the message that carries r to a node.
@@ -44,19 +43,14 @@ func (f Forward) Respond(received time.Time, o rsm.Outcome) machine.Data {
 	return expiringResponse(Response{ID: f.ID, Outcome: o}, deadline.Expiry(received, f.Timeout))
 }
 
-// Respond prepares a Response or ResponseBatch for a send queue. A batch expires with the
-// last of the callers of its large results.
-func (f ForwardBatch) Respond(received time.Time, response machine.Data) machine.Data {
-	expiryOf := func(id machine.RequestID) time.Time { return deadline.Expiry(received, f.Timeouts[id-f.ID]) }
-	switch r := response.(type) {
-	case Response:
-		return expiringResponse(r, expiryOf(r.ID))
-	case ResponseBatch:
-		if slices.ContainsFunc(r.Outcomes, mayExpire) {
-			return expiringBatch(r, expiryOf)
-		}
+// Respond prepares a response to f for a send queue. It expires with the last of the
+// callers of its large results.
+func (f ForwardBatch) Respond(received time.Time, r ResponseBatch) machine.Data {
+	if !slices.ContainsFunc(r.Outcomes, mayExpire) {
+		return r
 	}
-	return response
+	expiryOf := func(id machine.RequestID) time.Time { return deadline.Expiry(received, f.Timeouts[id-f.ID]) }
+	return expiringBatch(r, expiryOf)
 }
 
 func expiringResponse(r Response, expiry time.Time) machine.Data {

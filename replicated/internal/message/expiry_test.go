@@ -32,7 +32,7 @@ func TestABatchExpiresWithItsLastCaller(t *testing.T) {
 
 func TestTheResultOfARetryExpiresWithItsCaller(t *testing.T) {
 	now := time.Now()
-	retry := message.Forward{ID: 7, Timed: true, Timeout: 8 * time.Second}
+	retry := message.Forward{ID: 7, Timeout: 8 * time.Second}
 	require.Equal(t, deadline.Expiring{
 		Data:    message.Response{ID: 7, Outcome: retriedResult},
 		At:      now.Add(9 * time.Second),
@@ -42,11 +42,10 @@ func TestTheResultOfARetryExpiresWithItsCaller(t *testing.T) {
 
 func TestSomeResultsNeverExpire(t *testing.T) {
 	now := time.Now()
-	timed := message.Forward{ID: 7, Timed: true, Timeout: time.Second}
+	timed := message.Forward{ID: 7, Timeout: time.Second}
 	require.IsType(t, deadline.Expiring{}, timed.Respond(now, largeResult))
 	require.IsType(t, message.Response{}, timed.Respond(now, smallResult))
-	require.IsType(t, message.Response{}, message.Forward{ID: 7, Timed: true}.Respond(now, retriedResult), "a retry without a deadline")
-	require.IsType(t, message.Response{}, message.Forward{ID: 7, Timed: true}.Respond(now, largeResult), "no deadline")
-	require.IsType(t, message.Response{}, message.Forward{ID: 7}.Respond(now, largeResult), "an older client")
-	require.IsType(t, message.Response{}, message.Query{ID: 7}.Respond(largeResult), "an older client")
+	require.IsType(t, message.Response{}, message.Forward{ID: 7}.Respond(now, retriedResult), "a retry without a deadline")
+	require.IsType(t, message.Response{}, message.Forward{ID: 7}.Respond(now, largeResult), "no deadline")
+	require.IsType(t, message.Response{}, message.Query{ID: 7}.Respond(largeResult), "a query without a deadline")
 }

@@ -2,8 +2,7 @@
 // the log: between clients and nodes, and among the nodes of a group.
 //
 // A message begins with a tag byte. Numbers are uvarints, and strings are preceded
-// by their length. A later format is sent only to a receiver that has announced it
-// (see [Announcements]), or to a leader whose protocol version implies it.
+// by their length.
 package message
 
 import (
@@ -16,22 +15,21 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
-	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 const (
-	tagForward       byte = 1
-	tagResponse      byte = 2
-	tagQuery         byte = 3
-	tagHello         byte = 4
-	tagEdit          byte = 5
-	tagRemovedHello  byte = 6
-	tagTimedForward  byte = 7
-	tagTracedForward byte = 8 // it is also timed
-	tagForwardBatch  byte = 9
-	tagResponseBatch byte = 10
+	tagUntimedForward byte = 1 // only from release 7
+	tagResponse       byte = 2
+	tagQuery          byte = 3
+	tagHello          byte = 4
+	tagEdit           byte = 5
+	tagRemovedHello   byte = 6
+	tagForward        byte = 7
+	tagTracedForward  byte = 8
+	tagForwardBatch   byte = 9
+	tagResponseBatch  byte = 10
 )
 
 const (
@@ -44,16 +42,13 @@ const (
 	MaxSpan = 512
 )
 
-// assumedTimeout is that of a Forward without one.
-const assumedTimeout = time.Second
-
 // Decode reads a message. The result has one of the types of this package, and
 // does not refer to b.
 func Decode(b []byte) (any, error) {
 	r := wire.NewReader(b)
 	var m any
 	switch tag := r.Byte("the kind of message"); tag {
-	case tagForward, tagTimedForward, tagTracedForward:
+	case tagUntimedForward, tagForward, tagTracedForward:
 		m = readForward(r, tag)
 	case tagResponse:
 		m = Response{ID: readID(r), Outcome: readOutcome(r)}
@@ -79,59 +74,40 @@ func readID(r *wire.Reader) machine.RequestID { return machine.RequestID(r.Uvari
 type Forward struct {
 	ID    machine.RequestID
 	Entry string
-	// If Timed is true, Timeout is how long the caller still waits, 0 for no
-	// limit. It is sent in microseconds.
-	Timed   bool
+	// Timeout is how long the caller still waits, 0 for no limit. It is sent in
+	// microseconds.
 	Timeout time.Duration
-	// Span is the caller's span, or "". It requires Timed.
+	// Span is the caller's span, or "".
 	Span string
 }
 
-// For returns f with only those optional fields that its receiver reads.
-func (f Forward) For(reads route.Features) Forward {
-	f.Timed = reads&route.Timeouts != 0
-	if reads&route.Traces == 0 {
-		f.Span = ""
-	}
-	return f
-}
-
 // Deadline returns the caller's deadline on the receiver's clock, or zero.
-func (f Forward) Deadline(now time.Time) time.Time {
-	if !f.Timed {
-		return now.Add(assumedTimeout)
-	}
-	return deadlineAfter(now, f.Timeout)
-}
+func (f Forward) Deadline(now time.Time) time.Time { return deadlineAfter(now, f.Timeout) }
 
 func (f Forward) String() string { return fmt.Sprintf("propose %d: %d bytes", f.ID, len(f.Entry)) }
 
 // AppendTo appends the encoding to b.
 func (f Forward) AppendTo(b []byte) []byte {
-	switch {
-	case !f.Timed:
+	if f.Span == "" {
 		b = append(b, tagForward)
-	case f.Span == "":
-		b = append(b, tagTimedForward)
-		b = appendTimeout(b, f.Timeout)
-	default:
+	} else {
 		b = append(b, tagTracedForward)
 		b = wire.AppendString(b, f.Span)
-		b = appendTimeout(b, f.Timeout)
 	}
+	b = appendTimeout(b, f.Timeout)
 	b = binary.AppendUvarint(b, uint64(f.ID))
 	return wire.AppendString(b, f.Entry)
 }
 
 func readForward(r *wire.Reader, tag byte) Forward {
-	f := Forward{Timed: tag != tagForward}
+	var f Forward
 	if tag == tagTracedForward {
 		f.Span = r.String("the span")
 		if f.Span == "" || len(f.Span) > MaxSpan {
 			r.Fail("the span has %d bytes, expected 1 to %d", len(f.Span), MaxSpan)
 		}
 	}
-	if f.Timed {
+	if tag != tagUntimedForward {
 		f.Timeout = readTimeout(r)
 	}
 	f.ID = readID(r)

@@ -27,9 +27,9 @@ func FuzzMessage(f *testing.F) {
 	members := []replog.Member{{ID: 4, Address: "a:1"}}
 	f.Add(message.Hello{Leader: "a:1", Version: 3, Members: members}.AppendTo(nil))
 	f.Add(message.Hello{Members: members, Removed: true}.AppendTo(nil))
-	f.Add(message.Forward{ID: 1, Entry: "e"}.AppendTo(nil))
-	f.Add(message.Forward{ID: 1, Entry: "e", Timed: true, Timeout: maxTimeout}.AppendTo(nil))
-	f.Add(message.Forward{ID: 1, Entry: "e", Timed: true, Span: "span"}.AppendTo(nil))
+	f.Add([]byte("\x01\x07\x01e")) // a Forward without a timeout
+	f.Add(message.Forward{ID: 1, Entry: "e", Timeout: maxTimeout}.AppendTo(nil))
+	f.Add(message.Forward{ID: 1, Entry: "e", Span: "span"}.AppendTo(nil))
 	f.Add(message.ForwardBatch{ID: 1, Entries: []string{"e", ""}, Timeouts: []time.Duration{0, maxTimeout}}.AppendTo(nil))
 	f.Add(message.ResponseBatch{ID: 1, Outcomes: []rsm.Outcome{{}, {Kind: rsm.Applied, Session: 1, Seq: 2, Cached: true, Result: "r"}}}.AppendTo(nil))
 	for v := range message.TransferLeadership + 2 {
@@ -60,12 +60,11 @@ func FuzzMessage(f *testing.F) {
 	})
 }
 
-// Released nodes and clients read these bytes.
+// Nodes and clients of release 7 read these bytes.
 func TestEncodings(t *testing.T) {
 	for want, m := range map[string]machine.Data{
-		"\x01\x07\x01e":                      message.Forward{ID: 7, Entry: "e"},
-		"\x07\x05\x07\x01e":                  message.Forward{ID: 7, Entry: "e", Timed: true, Timeout: 5000},
-		"\x08\x01s\x00\x07\x01e":             message.Forward{ID: 7, Entry: "e", Timed: true, Span: "s"},
+		"\x07\x05\x07\x01e":                  message.Forward{ID: 7, Entry: "e", Timeout: 5000},
+		"\x08\x01s\x00\x07\x01e":             message.Forward{ID: 7, Entry: "e", Span: "s"},
 		"\x03\x07\x01q":                      message.Query{ID: 7, Text: "q"},
 		"\x05\x07\x01\x02\x00":               message.Edit{ID: 7, Verb: message.SetMembers, Version: 2},
 		"\x06\x00\x00\x00\x01o\x01l\x02\x00": message.Hello{Origin: "o", Leader: "l", Version: 2, Removed: true},
@@ -78,9 +77,15 @@ func TestEncodings(t *testing.T) {
 	}
 }
 
+// Release 7 sends it until it has learned that its receiver reads timeouts.
+func TestAForwardWithoutATimeoutHasNoLimit(t *testing.T) {
+	m, err := message.Decode([]byte("\x01\x07\x01e"))
+	require.NoError(t, err)
+	require.Equal(t, message.Forward{ID: 7, Entry: "e"}, m)
+}
+
 func TestFoundersTravelInANotification(t *testing.T) {
 	founders := message.Founders{1: "a", 2: "b"}
 	require.Equal(t, founders, founders.Notification().Founders())
-	require.Zero(t, founders.Notification().Feature())
 	require.Nil(t, message.ReadsBatches.Founders())
 }

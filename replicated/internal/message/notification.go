@@ -8,14 +8,11 @@ import (
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// A notification is a Response with ID 0, whose Outcome.Seq is its kind. Released
-// nodes and clients reject an unknown tag, but ignore a response to a request that
-// they did not make. So a notification can be sent to any release.
+// A notification is a Response with ID 0, whose Outcome.Seq is its kind.
 //
 // Between nodes, the kind 1 carries the comparison of replicas.
 const (
@@ -42,34 +39,20 @@ var (
 	// ReadsBatches announces that its sender understands a ForwardBatch.
 	ReadsBatches = Response{Outcome: rsm.Outcome{Seq: kindBatches}}
 	// PauseHellos notifies a node that a client needs no heartbeats until its next
-	// message. Nodes of release 2 ignore it.
+	// message.
 	PauseHellos = Response{Outcome: rsm.Outcome{Seq: kindPause}}
 	// Abandoned notifies a node that a client waits only for the queries in Running, and
 	// retries its other requests elsewhere.
 	Abandoned = Response{Outcome: rsm.Outcome{Seq: kindAbandoned}}
 )
 
-// Announcements returns what a node sends to a new client or follower.
-// ReadsTimeouts is last, because a follower gets all of them again until it uses
-// that.
+// Announcements returns what a node sends to a new client. Without them, a client of
+// release 7 sends no timeouts, spans or batches.
 func Announcements(traces bool) []Response {
 	if traces {
 		return []Response{ReadsTraces, ReadsBatches, ReadsTimeouts}
 	}
 	return []Response{ReadsBatches, ReadsTimeouts}
-}
-
-// Feature returns what a response announces, or 0.
-func (r Response) Feature() route.Features {
-	switch r {
-	case ReadsTimeouts:
-		return route.Timeouts
-	case ReadsTraces:
-		return route.Traces
-	case ReadsBatches:
-		return route.Batches
-	}
-	return 0
 }
 
 // Ping is a time on a node's clock, which is not negative. A client sends it back, so that

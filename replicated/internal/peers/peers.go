@@ -18,7 +18,6 @@ type Host interface {
 	AddressOf(machine.NodeID) string
 	Peer(machine.NodeID) transport.PeerStats
 	Peers() map[machine.NodeID]transport.PeerStats
-	Upgraded(machine.NodeID) bool
 }
 
 // Locate returns a copy of members, with addresses for those that have none. The log

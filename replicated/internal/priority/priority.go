@@ -1,8 +1,7 @@
 // Package priority moves leadership to a node with a higher Config.Priority.
 //
-// The preferred node requests an ordinary leadership transfer. So the leader may run
-// any release, elections are not affected, and a cluster without priorities does no
-// work for them.
+// The preferred node requests an ordinary leadership transfer. So elections are not
+// affected, and a cluster without priorities does no work for them.
 package priority
 
 import (

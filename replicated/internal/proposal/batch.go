@@ -48,9 +48,6 @@ type Options struct {
 	Term *uint64
 	// Urgent entries bypass the gate if this node leads.
 	Urgent bool
-	// Assumed means that the deadlines are guesses, for a client that sends none. They
-	// serve the leader's gate, but the results must not expire with them.
-	Assumed bool
 	// Trace, unless it is nil, has the span of the only entry.
 	Trace context.Context
 }
@@ -61,8 +58,8 @@ type Priority struct {
 	// Deadline, unless it is zero, lets a gate reject an entry whose turn would come
 	// too late.
 	Deadline time.Time
-	// Urgent and Assumed are as in Options.
-	Urgent, Assumed bool
+	// Urgent is as in Options.
+	Urgent bool
 }
 
 // Settle delivers the outcomes of consecutive entries. It ignores those of entries

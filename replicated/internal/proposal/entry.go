@@ -23,7 +23,6 @@ var (
 	// Probe is an entry without an effect: its session never exists.
 	Probe = Encode(rsm.Command{Session: math.MaxUint64, Seq: 1})
 	// Overloaded is the outcome of an attempt that the leader rejects as late.
-	// Released nodes and clients ignore the result, and retry.
 	Overloaded = rsm.Outcome{Kind: rsm.NotApplied, Result: "overloaded"}
 	// MarkOverloaded is reached when a session or the leader rejects a command.
 	MarkOverloaded = sched.NewMark("replicated: a command is rejected under overload")
@@ -46,7 +45,7 @@ func Encode(c rsm.Command) string {
 const fenceSeq = math.MaxUint64 - 1
 
 // Fence returns an entry whose only effect is to acknowledge a number of a session. Its
-// own number is too far ahead, so its outcome is Crowded, with replicas of every release.
+// own number is too far ahead, so its outcome is Crowded.
 func Fence(session, acknowledged, now uint64) string {
 	return Encode(rsm.Command{Session: session, Seq: fenceSeq, Acknowledged: acknowledged, Now: now})
 }

@@ -11,7 +11,7 @@ import (
 // An attempt with an unknown outcome is usually in the log, and the next leader
 // commits it. A second copy of a large command would occupy all links again. So its
 // session first waits for the log, and a node that has applied the command by then
-// strips the data from the retry. That is safe with all releases: once a command
+// strips the data from the retry. That is safe: once a command
 // is applied, no replica reads the data of an entry with the same session and
 // sequence number.
 

@@ -11,7 +11,7 @@ import (
 const logFullPrefix = "log full: "
 
 // LogFull returns the outcome of an attempt that the leader refuses for lack of room in
-// the logs. Released nodes and clients ignore the result, and retry.
+// the logs.
 func LogFull(why string) rsm.Outcome {
 	return rsm.Outcome{Kind: rsm.NotApplied, Result: logFullPrefix + why}
 }

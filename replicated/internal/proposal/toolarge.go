@@ -31,9 +31,8 @@ var ErrResultTooLarge = errors.New("the result is too large")
 
 // TooLarge returns what a node sends in place of a result of this size.
 //
-// Its kind is Unknown for the sake of older releases, which ignore the text. They retry
-// under the same number until their deadline, and then report ErrUnknown. With any other
-// kind, they would take the text for the result, or apply the command again.
+// Its kind is Unknown. With any other kind, code that does not ask IsTooLarge would take
+// the text for the result, or apply the command again.
 func (l ResultLimit) TooLarge(size int) rsm.Outcome {
 	text := fmt.Sprintf("%v: it has %d bytes, and the limit is %d (%s): return it in parts", ErrResultTooLarge, size, l.Bytes, l.Name)
 	return rsm.Outcome{Kind: rsm.Unknown, Result: text}

@@ -63,7 +63,7 @@ func (p *Proposer) ProposeIn(
 	entry = p.config.Large.Strip(entry)
 
 	trace := p.config.Tracer.Attempt(ctx, entry, v.Self, v.Leader)
-	options := proposal.Options{Term: term, Urgent: priority.Urgent, Assumed: priority.Assumed, Trace: trace.Context}
+	options := proposal.Options{Term: term, Urgent: priority.Urgent, Trace: trace.Context}
 	single := proposal.NewSingle(entry, priority.Deadline, options)
 	p.config.Send(&single.Batch)
 	o, err := single.Wait(ctx, p.rt)

@@ -109,13 +109,12 @@ func (c *Client) ProposeAt(
 	ctx context.Context, l *link.Link, entry string, until time.Time,
 ) (rsm.Outcome, error) {
 	return l.Call(ctx, func(id machine.RequestID) machine.Data {
-		f := message.Forward{
+		return message.Forward{
 			ID:      id,
 			Entry:   entry,
 			Timeout: deadline.Remaining(c.rt.Now(), until),
 			Span:    c.tracer.EncodeFor(ctx, entry),
 		}
-		return f.For(l.Features())
 	})
 }
 

@@ -47,7 +47,7 @@ const (
 // copyLeader copies from the leader's record, from an index on, which commands were
 // executed and which were skipped. The leader may not have replayed them yet. It gives up
 // if there is no leader, or if maxMissed inquiries get no response within an
-// election timeout each, or before that leader has left. A leader on an earlier release never responds.
+// election timeout each, or before that leader has left.
 func (p *Peers) copyLeader(j *Journal, index uint64) {
 	var retry backoff.Delay
 	for range leaderAttempts {

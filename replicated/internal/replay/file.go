@@ -23,7 +23,7 @@ import (
 //	4 bytes   a CRC-32C of the format, the owner and all of the above
 //
 // The hashes of a frame are exact ones, or have no result. A frame without hashes is a
-// remark about the last one with hashes, and earlier releases ignore it. In place of the
+// remark about the last one with hashes. In place of the
 // index, it has:
 //
 //	6 bytes   the result in the loose hash of a command, or 0 if it is the contradicted one
@@ -143,7 +143,7 @@ func (f *file) encode(r *record, index uint64) []byte {
 		b = binary.BigEndian.AppendUint64(b, index)
 		b = binary.BigEndian.AppendUint32(b, uint32(len(part)))
 		for _, hash := range part {
-			b = binary.BigEndian.AppendUint64(b, resulthash.ForEarlierRelease(hash))
+			b = binary.BigEndian.AppendUint64(b, inFrame(hash))
 		}
 		b = binary.BigEndian.AppendUint32(b, crc32.Update(f.seed, castagnoli, b[begin:]))
 		for position, hash := range part {
@@ -158,6 +158,15 @@ func (f *file) encode(r *record, index uint64) []byte {
 		}
 	}
 	return b
+}
+
+// inFrame returns the part of a hash that its frame has. The result of a loose hash is in
+// a remark.
+func inFrame(hash uint64) uint64 {
+	if resulthash.IsLoose(hash) {
+		return resulthash.WithoutResult(hash)
+	}
+	return hash
 }
 
 func (f *file) appendRemark(b []byte, hash uint64, position int) []byte {

@@ -74,8 +74,8 @@ func TestACrashLosesOnlyUnsyncedHashes(t *testing.T) {
 	})
 }
 
-// Release dd5ee4ed passes each hash of each valid frame to record.add.
-func TestAnEarlierReleaseReadsLooseHashesAsExecutions(t *testing.T) {
+// This is the stored format: the results of loose hashes are only in the remarks.
+func TestTheFramesAloneShowLooseHashesAsExecutions(t *testing.T) {
 	d := disktest.New(1)
 	j := openOn(t, d, JournalConfig{})
 	recorded := []uint64{hashOf(1), looseHashOf(2), 0, looseHashOf(4), hashOf(5)}
@@ -84,18 +84,18 @@ func TestAnEarlierReleaseReadsLooseHashesAsExecutions(t *testing.T) {
 	_, hashes := openOn(t, d, JournalConfig{}).Recall(0, 16)
 	require.Equal(t, recorded, hashes)
 
-	var earlier record
+	var framed record
 	for frames := j.takeFrames(true); len(frames) > 0; {
 		index := binary.BigEndian.Uint64(frames)
 		end := headerSize + hashSize*binary.BigEndian.Uint32(frames[8:])
 		for hash := range slices.Chunk(frames[headerSize:end], hashSize) {
 			index++
-			earlier.add(index, binary.BigEndian.Uint64(hash))
+			framed.add(index, binary.BigEndian.Uint64(hash))
 		}
 		frames = frames[end+checksumSize:]
 	}
 	executed := resulthash.WithoutResult(hashOf(2))
-	require.Equal(t, []uint64{hashOf(1), executed, 0, executed, hashOf(5)}, earlier.hashes)
+	require.Equal(t, []uint64{hashOf(1), executed, 0, executed, hashOf(5)}, framed.hashes)
 }
 
 func TestAContradictionSurvivesAPowerLoss(t *testing.T) {

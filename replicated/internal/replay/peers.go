@@ -83,7 +83,6 @@ type Inquirer interface {
 	Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer
 	InquireCurrent(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer
 	InquireLeader(leader machine.NodeID, index uint64) (_ compare.Answer, responded bool)
-	Unannounced(machine.NodeID) bool
 }
 
 // PeersConfig connects Peers to its node.
@@ -137,7 +136,7 @@ func (p *Peers) try(c command) (finding, machine.NodeID) {
 		return silent, 0
 	}
 	// The leader decides, because its result is the one that the caller has got.
-	if v.Follows() && !p.isMute(v.Leader) {
+	if v.Follows() {
 		if c.findIn(p.answers[v.Leader]) < unknown {
 			p.inquire(c, []machine.NodeID{v.Leader})
 		}
@@ -170,7 +169,7 @@ func (p *Peers) tryVoters(c command, v *view.View) (finding, machine.NodeID) {
 			return silent, 0
 		}
 	}
-	heard := func(id machine.NodeID) bool { return id == v.Self || !isSilent(id) || p.isMute(id) }
+	heard := func(id machine.NodeID) bool { return id == v.Self || !isSilent(id) }
 	if !v.HasQuorum(heard) {
 		return silent, 0
 	}
@@ -242,16 +241,11 @@ func (p *Peers) otherVoters(v *view.View) []machine.NodeID {
 // reachable returns the wanted nodes that can be expected to respond.
 func (p *Peers) reachable(ids []machine.NodeID, wanted func(machine.NodeID) bool) (found []machine.NodeID) {
 	for _, id := range ids {
-		if wanted(id) && p.config.Connected(id) && !p.isMute(id) {
+		if wanted(id) && p.config.Connected(id) {
 			found = append(found, id)
 		}
 	}
 	return found
-}
-
-// isMute reports whether a node seems to run release 2, which compares no results.
-func (p *Peers) isMute(id machine.NodeID) bool {
-	return p.missed[id] >= maxMissed && p.config.Connected(id) && p.config.Inquirer.Unannounced(id)
 }
 
 func (p *Peers) inquire(c command, ids []machine.NodeID) {

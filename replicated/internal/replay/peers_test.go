@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,7 +16,6 @@ import (
 // scripted is a cluster in which each peer always has the same finding.
 type scripted struct {
 	findings map[machine.NodeID]finding
-	old      []machine.NodeID // run release 20c9781
 }
 
 var inDoubt = command{index: 5, hash: 1<<32 | 1}
@@ -51,31 +49,26 @@ func (s scripted) InquireLeader(leader machine.NodeID, index uint64) (compare.An
 	return answer, responded
 }
 
-func (s scripted) Unannounced(id machine.NodeID) bool { return slices.Contains(s.old, id) }
-
 func TestWhatNode1Finds(t *testing.T) {
 	type of = map[machine.NodeID]finding
 	const waits = silent
 	for name, c := range map[string]struct {
 		leader machine.NodeID
 		peers  of // the others are disconnected
-		old    []machine.NodeID
 		want   finding
 	}{
-		"there is no leader":                  {0, of{2: executed, 3: executed}, nil, waits},
-		"the leader has executed it":          {2, of{2: executed, 3: skipped}, nil, executed},
-		"the leader has skipped it":           {2, of{2: skipped, 3: executed}, nil, skipped},
-		"the leader has not got there":        {2, of{2: behind, 3: skipped}, nil, waits},
-		"the leader is silent":                {2, of{2: silent, 3: skipped}, nil, waits},
-		"only a voter remembers":              {2, of{2: unknown, 3: executed}, nil, executed},
-		"nobody remembers":                    {2, of{2: unknown, 3: unknown}, nil, unknown},
-		"the leader compares no results":      {2, of{2: silent, 3: executed}, []machine.NodeID{2}, executed},
-		"no peer compares results":            {2, of{2: silent, 3: silent}, []machine.NodeID{2, 3}, unknown},
-		"it leads, and a voter has executed":  {1, of{2: skipped, 3: executed}, nil, executed},
-		"it leads, and a voter has skipped":   {1, of{2: skipped}, nil, skipped},
-		"it leads, and is the first":          {1, of{2: behind, 3: silent}, nil, unknown},
-		"it leads, and its voters have gone":  {1, of{}, nil, waits},
-		"it leads, and its voters are silent": {1, of{2: silent, 3: silent}, nil, waits},
+		"there is no leader":                  {0, of{2: executed, 3: executed}, waits},
+		"the leader has executed it":          {2, of{2: executed, 3: skipped}, executed},
+		"the leader has skipped it":           {2, of{2: skipped, 3: executed}, skipped},
+		"the leader has not got there":        {2, of{2: behind, 3: skipped}, waits},
+		"the leader is silent":                {2, of{2: silent, 3: skipped}, waits},
+		"only a voter remembers":              {2, of{2: unknown, 3: executed}, executed},
+		"nobody remembers":                    {2, of{2: unknown, 3: unknown}, unknown},
+		"it leads, and a voter has executed":  {1, of{2: skipped, 3: executed}, executed},
+		"it leads, and a voter has skipped":   {1, of{2: skipped}, skipped},
+		"it leads, and is the first":          {1, of{2: behind, 3: silent}, unknown},
+		"it leads, and its voters have gone":  {1, of{}, waits},
+		"it leads, and its voters are silent": {1, of{2: silent, 3: silent}, waits},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -84,7 +77,7 @@ func TestWhatNode1Finds(t *testing.T) {
 				stopped := make(chan struct{})
 				defer time.AfterFunc(time.Minute, func() { close(stopped) }).Stop()
 				peers := NewPeers(nil, PeersConfig{
-					Inquirer: scripted{findings: c.peers, old: c.old},
+					Inquirer: scripted{findings: c.peers},
 					View:     func() *view.View { return v },
 					Connected: func(id machine.NodeID) bool {
 						_, connected := c.peers[id]

@@ -3,7 +3,7 @@ package resulthash
 import "github.com/tenet-go/tenet/internal/typedresult"
 
 // A result has two hashes. The exact one covers its bytes, and is the only one that
-// releases up to 6 know. The loose one covers the meaning of a result of Typed:
+// releases up to 6 stored. The loose one covers the meaning of a result of Typed:
 // see package typedresult. For any other result, the two are equal.
 
 // Loose returns the loose hash of a result of Typed that has this exact hash.
@@ -21,18 +21,9 @@ func WithMeaning(command, result uint64) uint64 {
 // IsLoose reports whether the hash of one result is not an exact one.
 func IsLoose(hash uint64) bool { return HasResult(hash) && hash&exactBit == 0 }
 
-// ForEarlierRelease returns what a release that knows no loose hashes can use of a
-// recorded hash: that the command was executed.
-func ForEarlierRelease(hash uint64) uint64 {
-	if IsLoose(hash) {
-		return WithoutResult(hash)
-	}
-	return hash
-}
-
 // Pair has both hashes of a result, or both digests of a range of results.
 type Pair struct{ Exact, Loose uint64 }
 
 // Same reports whether two nodes agree. Equal bytes always suffice, because a node may
-// lack the loose hash: it runs an earlier release, or has loaded what one has stored.
+// lack the loose hash: it has loaded what such a release has stored.
 func (p Pair) Same(other Pair) bool { return p.Exact == other.Exact || p.Loose == other.Loose }

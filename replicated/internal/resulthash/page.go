@@ -11,8 +11,7 @@ import (
 // MaxPage is how many hashes a Page may have.
 const MaxPage = 1 << 16
 
-// looseFormat is that of a Page with loose hashes. Earlier releases ignore such a page, as
-// they must: its bytes may be those of a build with another order of fields.
+// looseFormat is that of a Page with loose hashes.
 const looseFormat = 2
 
 // Page has the hashes of consecutive results, for storage.

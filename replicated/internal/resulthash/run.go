@@ -88,7 +88,7 @@ func (h *Hasher) LooseRun(index, exact uint64, results []string, isTyped func(st
 func IsOf(hash, session, seq uint64) bool { return !CommandsDiffer(hash, commandHash(session, seq)) }
 
 // OnlySkips is WithoutResult for the hash of an entry that may be a shared one. It keeps
-// what would be the Skips. That makes it a loose hash, which no earlier release gets.
+// what would be the Skips. That makes it a loose hash.
 func OnlySkips(hash uint64) uint64 {
 	if SkipsOf(hash) == 0 {
 		return WithoutResult(hash)

@@ -60,6 +60,6 @@ func TestOnlySkipsDropsTheResultsOfAnyEntry(t *testing.T) {
 		require.True(t, IsOnlySkips(copied))
 		require.Equal(t, SkipsOf(hash), SkipsOf(copied))
 		require.False(t, CommandsDiffer(hash, copied))
-		require.False(t, HasResult(ForEarlierRelease(copied)))
+		require.True(t, IsLoose(copied) || !HasResult(copied), "it must not pass for an exact hash")
 	})
 }

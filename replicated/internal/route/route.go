@@ -14,16 +14,6 @@ import (
 
 var markProbe = sched.NewMark("replicated: a forwarded command is probed")
 
-// Features is a set of message formats that a node has announced to understand.
-type Features uint32
-
-// The features.
-const (
-	Timeouts Features = 1 << iota
-	Traces
-	Batches
-)
-
 // Config connects a Router to its node. The functions must not block.
 type Config struct {
 	Self machine.NodeID
@@ -31,7 +21,7 @@ type Config struct {
 	// Admit takes a batch while this node leads.
 	Admit func(*proposal.Batch)
 	// Forward sends a batch to another node.
-	Forward func(to machine.NodeID, reads Features, id machine.RequestID, b *proposal.Batch)
+	Forward func(to machine.NodeID, id machine.RequestID, b *proposal.Batch)
 	// Wake is called for each batch, so that an idle node resumes its calls of Observe.
 	Wake func()
 	// ProbeAfter is how long a forwarded batch waits before it is first probed.
@@ -49,7 +39,6 @@ type Router struct {
 	mu     sync.Mutex
 	leader machine.NodeID // 0 if it is not known
 	term   uint64
-	reads  Features // of leader in term
 	// forwarded has the batches in pending that went to another node.
 	forwarded map[machine.RequestID]*probing
 	// absence is nil unless the forwarded batches wait for a lost leader.
@@ -64,31 +53,31 @@ func New(rt *sched.Scheduler, c Config) *Router {
 // Send passes a batch to the leader, or refuses it if there is none.
 func (r *Router) Send(b *proposal.Batch) {
 	id := r.config.IDs.Next()
-	switch leader, reads := r.add(id, b); leader {
+	switch leader := r.add(id, b); leader {
 	case 0:
 		b.Refuse()
 		return
 	case r.config.Self:
 		r.config.Admit(b)
 	default:
-		r.config.Forward(leader, reads, id, b)
+		r.config.Forward(leader, id, b)
 	}
 	r.config.Wake()
 }
 
 // add records a batch, and returns where it goes, or 0.
-func (r *Router) add(id machine.RequestID, b *proposal.Batch) (machine.NodeID, Features) {
+func (r *Router) add(id machine.RequestID, b *proposal.Batch) machine.NodeID {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	forwards := r.leader != r.config.Self
 	if r.leader == 0 || b.Term != nil && (forwards || *b.Term != r.term) {
-		return 0, 0
+		return 0
 	}
 	r.pending.Add(id, b)
 	if forwards {
 		r.forwarded[id] = newProbing(r.rt.Now(), r.config.ProbeAfter)
 	}
-	return r.leader, r.reads
+	return r.leader
 }
 
 // Answer takes the leader's response, which has at least one outcome.
@@ -106,44 +95,21 @@ func (r *Router) Answer(id machine.RequestID, outcomes ...rsm.Outcome) {
 	}
 }
 
-// Announce records what a node understands. That holds only while it leads in the
-// current term, because it may restart with another release.
-func (r *Router) Announce(from machine.NodeID, reads Features) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if from == r.leader {
-		r.reads |= reads
-	}
-}
-
-// Forget drops the announcements of a node whose connection was lost or replaced.
-// The node may have restarted, long before this one learns of another term.
-func (r *Router) Forget(id machine.NodeID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if id == r.leader {
-		r.reads = 0
-	}
-}
-
 // Observe takes the leader, which is 0 if there is none. It must be called for each
 // change, and regularly while batches are pending.
 func (r *Router) Observe(leader machine.NodeID, term uint64) {
 	var lost []machine.RequestID
 	r.mu.Lock()
-	if leader != r.leader || term != r.term {
-		r.reads = 0
-	}
 	if leader != r.leader {
 		lost = r.changeLeader(leader)
 	}
 	r.leader, r.term = leader, term
-	due, reads := r.due(), r.reads
+	due := r.due()
 	r.mu.Unlock()
 	r.pending.Abandon(lost...)
 	for _, id := range due {
 		r.rt.Reach(markProbe)
-		r.config.Forward(leader, reads, id+probeOffset, probe)
+		r.config.Forward(leader, id+probeOffset, probe)
 	}
 }
 

@@ -13,9 +13,8 @@ import (
 )
 
 type forward struct {
-	to    machine.NodeID
-	reads Features
-	id    machine.RequestID
+	to machine.NodeID
+	id machine.RequestID
 }
 
 // node is node 1, which records what its Router does.
@@ -33,8 +32,8 @@ func newNode() *node {
 	n.Router = New(nil, Config{
 		Self: 1, IDs: proposal.NewIDs(0), ProbeAfter: time.Second, Patience: patience,
 		Wake: func() {}, Admit: func(*proposal.Batch) { n.admitted++ },
-		Forward: func(to machine.NodeID, reads Features, id machine.RequestID, _ *proposal.Batch) {
-			n.forwarded = append(n.forwarded, forward{to, reads, id})
+		Forward: func(to machine.NodeID, id machine.RequestID, _ *proposal.Batch) {
+			n.forwarded = append(n.forwarded, forward{to, id})
 		},
 	})
 	return n
@@ -71,29 +70,6 @@ func TestABatchOfOneTermGoesNowhereElse(t *testing.T) {
 	require.Equal(t, []rsm.Kind{rsm.NotApplied, rsm.NotApplied}, n.outcomes)
 	require.Equal(t, 1, n.admitted)
 	require.Empty(t, n.forwarded)
-}
-
-// An older leader drops a message that it does not know. Viewstamped Replication starts
-// in term 0, and two Multi-Paxos leaders may share a term.
-func TestFeaturesHoldOnlyForTheLeaderThatAnnouncedThem(t *testing.T) {
-	n := newNode()
-	reads := func(leader machine.NodeID, term uint64) Features {
-		n.Observe(leader, term)
-		n.send(1, nil)
-		return n.last().reads
-	}
-	require.Zero(t, reads(2, 0))
-	n.Announce(2, Timeouts)
-	n.Announce(3, Batches)
-	require.Equal(t, Timeouts, reads(2, 0))
-	require.Zero(t, reads(3, 0))
-	n.Announce(3, Batches)
-	require.Zero(t, reads(3, 1))
-	n.Announce(3, Batches)
-	n.Forget(2)
-	require.Equal(t, Batches, reads(3, 1))
-	n.Forget(3)
-	require.Zero(t, reads(3, 1))
 }
 
 func TestABatchIsLostOnlyIfItsProbeOvertakesIt(t *testing.T) {

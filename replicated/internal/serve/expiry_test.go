@@ -18,7 +18,6 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/propose"
-	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -66,32 +65,23 @@ func TestOnlyTheResultsOfCallersThatHaveLeftAreDropped(t *testing.T) {
 	})
 }
 
-// The leader needs a deadline to shed an old client's load. But the result must not expire
-// with a guess, so the follower passes on a request without a timeout as it came.
-func TestAFollowerPassesOnNoAssumedTimeout(t *testing.T) {
-	for name, test := range map[string]struct {
-		request message.Forward
-		atGate  time.Duration
-	}{
-		"an old client": {message.Forward{}, time.Second},
-		"a new client":  {message.Forward{Timed: true, Timeout: time.Minute}, time.Minute},
-	} {
+func TestAFollowerPassesOnTheTimeoutOfItsClient(t *testing.T) {
+	for _, timeout := range []time.Duration{0, time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
 			n := fake.NewNode()
 			n.Elect(2, 1)
 			var sent message.Forward
 			send := func(b *proposal.Batch) {
-				sent = message.Forwards(time.Now(), 0, b, route.Timeouts, "")[0].(message.Forward)
+				sent = message.Forwards(time.Now(), 0, b, "")[0].(message.Forward)
 				b.Settle(0, rsm.Outcome{Kind: rsm.Applied})
 			}
 			proposer := propose.New(nil, propose.Config{Life: n.Life, Views: n.Views, Large: new(proposal.LargeCommands), Send: send})
 			h := NewHandler(nil, HandlerConfig{Views: n.Views, Observe: func(time.Time, bool, error) {}, Proposer: proposer})
-			test.request.Entry = proposal.Encode(rsm.Command{Session: 1, Seq: 1, Data: "c"})
+			entry := proposal.Encode(rsm.Command{Session: 1, Seq: 1, Data: "c"})
 
-			o := h.forward(t.Context(), t.Context(), test.request)
-			require.Equal(t, rsm.Applied, o.Kind, name)
-			require.Equal(t, test.request.Timed, sent.Timed, name)
-			require.Equal(t, test.atGate, time.Until(sent.Deadline(time.Now())), name)
+			o := h.forward(t.Context(), t.Context(), message.Forward{Entry: entry, Timeout: timeout})
+			require.Equal(t, rsm.Applied, o.Kind)
+			require.Equal(t, timeout, sent.Timeout)
 		})
 	}
 }

@@ -103,7 +103,7 @@ func (h *Handler) forward(connected, limited context.Context, m message.Forward)
 	}
 	o := notApplied
 	if v, err := h.config.Views.AwaitLeader(limited); err == nil {
-		priority := proposal.Priority{Deadline: m.Deadline(begun), Assumed: !m.Timed, Urgent: proposal.IsFence(m.Entry)}
+		priority := proposal.Priority{Deadline: m.Deadline(begun), Urgent: proposal.IsFence(m.Entry)}
 		o = h.propose(connected, v, m.Entry, priority)
 	}
 	trace.Finish(o)
@@ -253,7 +253,7 @@ func (h *Handler) runQuery(connected context.Context, c *Conn, m message.Query) 
 
 func queryOutcome(result string, err error) rsm.Outcome {
 	if p, panicked := errors.AsType[*callback.Panic](err); panicked {
-		// This is the one failure that the clients of all releases do not retry.
+		// This is the one failure that a client does not retry.
 		return rsm.Outcome{Kind: rsm.Malformed, Result: p.Error()}
 	}
 	if err != nil {

@@ -16,8 +16,7 @@ type roundTrip struct {
 	connected time.Time
 	// pinged is when the request with the last ping arrived, since connected.
 	pinged atomic.Int64
-	// last is the last measurement. It stays 0 for a client of release 6 or
-	// earlier, which returns no ping.
+	// last is the last measurement, or 0.
 	last atomic.Int64
 }
 

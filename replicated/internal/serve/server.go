@@ -209,7 +209,7 @@ func (s *Server) start(connected context.Context, c *Conn, m any, size int) {
 	}
 	if serving > int64(s.rt.Scale(MaxServing)) {
 		release()
-		s.rt.Sleep(backoff.Pause) // released clients retry immediately
+		s.rt.Sleep(backoff.Pause) // this slows down a client that sends without waiting
 		c.frames.Post(connected, rejection(m))
 		return
 	}
