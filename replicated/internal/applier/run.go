@@ -178,6 +178,7 @@ func (a *Applier) finishRun() error {
 			return a.poison(err)
 		}
 	}
+	a.dropAmbiguousHashes(entries, b.hashes, loose) // after the check, which needs the exact ones
 	a.config.Owner.Applied(entries, b.hashes, loose)
 	a.outbox.addAll(requests, entries)
 	return nil

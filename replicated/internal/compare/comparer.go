@@ -323,6 +323,12 @@ func (c *comparer) compareDigests(p *peer, m message) {
 			c.requestRange(p)
 			return
 		}
+		if digest.Incomparable(own) {
+			// Only the spelling may differ, and that must stop no node.
+			p.next = to
+			p.matched = to
+			continue
+		}
 		if resulthash.CommandsDiffer(digest.Exact, own.Exact) {
 			p.logsDiffer = true
 		}

@@ -16,7 +16,8 @@
 // A result of Typed also has a loose hash, which ignores the order of JSON fields and
 // the message of a rejection. That doubles the memory, and halves the most hashes
 // beside a snapshot. Two results agree if either hash does, because the hashes that
-// releases up to 6 have stored are only exact ones.
+// releases up to 6 have stored are only exact ones. Those are not compared with a
+// result of Typed that has U+FFFD, which Go 1.26 spells differently.
 //
 // A node with state on disk stores the hashes with each transaction, so they
 // survive a restart. Other nodes store those that a peer has not confirmed

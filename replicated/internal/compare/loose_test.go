@@ -59,3 +59,17 @@ func TestOneRoundComparesResultsOfBothKinds(t *testing.T) {
 	require.Nil(t, w.nodes[0].verdict)
 	require.Nil(t, w.nodes[2].verdict)
 }
+
+// Node 1 has only the exact hashes that release 6 has stored. Node 2 agrees with its bytes,
+// and with the meaning of node 3.
+func TestAVoterThatAgreesWithBothSidesStopsNeither(t *testing.T) {
+	w := newComparers(t, 3, 1000)
+	for i, text := range []string{ordered, ordered, reordered} {
+		w.applyResult(i, 50, text, i != 0)
+	}
+	w.round()
+	for _, c := range w.nodes {
+		require.Nil(t, c.verdict, "node %d", c.id)
+	}
+	require.EqualValues(t, 1, w.nodes[0].peer(3).first, "the difference is reported")
+}

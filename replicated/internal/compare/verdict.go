@@ -33,11 +33,14 @@ func (c *comparer) receiveVote(voter *peer, m message) {
 	if !c.hashes.Has(index-1, index) {
 		return // the window has moved on since the request
 	}
+	own := c.hashes.Pair(index-1, index)
+	if own.Incomparable(m.pair(0)) {
+		return
+	}
 	if voter.votes == nil {
 		voter.votes = map[uint64]resulthash.Pair{}
 	}
 	voter.votes[index] = m.pair(0)
-	own := c.hashes.Pair(index-1, index)
 	if resulthash.CommandsDiffer(own.Exact, m.digests[0]) {
 		voter.logsDiffer = true
 	}
@@ -48,7 +51,8 @@ func (c *comparer) receiveVote(voter *peer, m message) {
 		}
 		c.countVotes(Verdict{Index: index, Hash: value.Loose}, func(p *peer) bool {
 			vote, voted := p.votes[index]
-			return voted && vote.Same(value)
+			// A voter may have the bytes of one node, and the meaning of another.
+			return voted && vote.Same(value) && !vote.Same(own)
 		})
 	}
 }
