@@ -4,46 +4,45 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/replicated"
-	"github.com/tenet-go/tenet/rsm"
 )
 
 // Config describes one node: its ID, data directory, peers and TLS files.
 // [replicated.Flags] reads it from a command line.
 //
-// Naming, Log, ElectionTimeout, Leases, Quiet, SnapshotBytes, Limits, NoBackup,
-// NoRepair and AutoActivate configure a replicated log. A service without one
-// rejects them.
+// A service without a replicated log uses only ID, Dir, Folder, Listen, Peers,
+// Cluster, TLS, Network, Logger, Application, Shared, Check, StallTimeout and
+// SegmentBytes, and Join if nodes can join it. [StartDetector] does not use the
+// five from Application on. Setting any other field is an error.
 type Config = replicated.Config
 
 // Peers maps node IDs to addresses, such as {1: "10.0.0.1:7001"}.
 type Peers = replicated.Peers
 
-// setting is a field of Config, and whether the caller has set it.
-type setting struct {
-	name string
-	set  bool
-}
+// These are the fields of Config that the services without a replicated log use.
+// They list what is accepted, so that a field that is added to Config is refused
+// until a service is taught to use it.
+var (
+	nodeFields = []string{"ID", "Dir", "Folder", "Listen", "Peers", "Cluster", "TLS", "Network", "Logger"}
+	hostFields = []string{"Application", "Shared", "Check", "StallTimeout", "SegmentBytes"}
 
-// check returns an error if c lacks its own address, or sets a field that a
-// service without a replicated log would ignore. more are further such fields.
-func check(service string, c Config, more ...setting) error {
+	fixedFields    = slices.Concat(nodeFields, hostFields)
+	dynamicFields  = slices.Concat(nodeFields, hostFields, []string{"Join"})
+	detectorFields = slices.Concat(nodeFields, []string{"Join"})
+)
+
+// check returns an error if c lacks its own address, or sets a field other than
+// those that the service uses.
+func check(service string, c Config, used []string) error {
 	var unused []string
-	for _, s := range append(more,
-		setting{"Log", c.Log != nil}, setting{"ElectionTimeout", c.ElectionTimeout != 0},
-		setting{"Leases", c.Leases}, setting{"Quiet", c.Quiet},
-		setting{"SnapshotBytes", c.SnapshotBytes != 0}, setting{"Limits", c.Limits != rsm.Limits{}},
-		setting{"NoBackup", c.NoBackup != ""}, setting{"NoRepair", c.NoRepair != ""},
-		setting{"AutoActivate", c.AutoActivate},
-		setting{"Naming", roster.Naming(c.Naming).Set()},
-	) {
-		if s.set {
-			unused = append(unused, s.name)
+	for field, value := range reflect.ValueOf(c).Fields() {
+		if isSet(value) && !slices.Contains(used, field.Name) {
+			unused = append(unused, field.Name)
 		}
 	}
 	var wrong []error
@@ -57,6 +56,24 @@ func check(service string, c Config, more ...setting) error {
 		return fmt.Errorf("tenet: configuration of %s: %w", service, errors.Join(wrong...))
 	}
 	return nil
+}
+
+// isSet reports whether a field asks for anything. An empty list does not, even
+// if it is not nil, as when it was parsed from an empty environment variable.
+func isSet(v reflect.Value) bool {
+	switch v.Kind() {
+	case reflect.Slice, reflect.Map:
+		return v.Len() > 0
+	case reflect.Struct:
+		for _, field := range v.Fields() {
+			if isSet(field) {
+				return true
+			}
+		}
+		return false
+	default:
+		return !v.IsZero()
+	}
 }
 
 // shared returns the settings of c, with the service's name and more. A data

@@ -29,7 +29,7 @@ import (
 // Choose StartCounter for one bounded counter that an isolated node must be
 // able to decrement.
 func StartCounter(ctx context.Context, node Config, c counter.Config) (*counter.Counter, error) {
-	if err := check("counter", node, setting{"Join", node.Join}); err != nil {
+	if err := check("counter", node, fixedFields); err != nil {
 		return nil, err
 	}
 	config := hostConfig("counter", c.ID, node)
@@ -87,7 +87,7 @@ func StartRegister[T any](ctx context.Context, node Config, c register.Config) (
 // StartCommit starts a node of Paxos Commit, with the resource manager c.Manager.
 // The set of nodes is fixed. ctx applies only to the start.
 func StartCommit(ctx context.Context, node Config, c commit.Config) (*commit.Node, error) {
-	if err := check("paxoscommit", node, setting{"Join", node.Join}); err != nil {
+	if err := check("paxoscommit", node, fixedFields); err != nil {
 		return nil, err
 	}
 	return start(ctx, hostConfig("paxoscommit", c.ID, node), commit.Start, c)
@@ -100,11 +100,7 @@ func StartCommit(ctx context.Context, node Config, c commit.Config) (*commit.Nod
 // [membership.Join] and Config.Address. An empty Cluster means "detector". ctx
 // applies only to the start.
 func StartDetector(ctx context.Context, node Config, c detector.Config) (*membership.Detector, error) {
-	if err := errors.Join(ctx.Err(), check("detector", node,
-		setting{"Application", node.Application != ""},
-		setting{"Shared", node.Shared != nil}, setting{"Check", node.Check != nil},
-		setting{"StallTimeout", node.StallTimeout != 0}, setting{"SegmentBytes", node.SegmentBytes != 0},
-	)); err != nil {
+	if err := errors.Join(ctx.Err(), check("detector", node, detectorFields)); err != nil {
 		return nil, err
 	}
 	var seeds []string
@@ -127,7 +123,7 @@ func StartDetector(ctx context.Context, node Config, c detector.Config) (*member
 
 // startDynamic starts a service whose nodes change while it runs.
 func startDynamic[C, S any](ctx context.Context, service string, group uint64, node Config, run func(*host.Host, C) (*S, error), c C) (*S, error) {
-	if err := check(service, node); err != nil {
+	if err := check(service, node, dynamicFields); err != nil {
 		return nil, err
 	}
 	config := hostConfig(service, group, node)
