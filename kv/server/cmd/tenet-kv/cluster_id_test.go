@@ -26,7 +26,10 @@ func TestClusterIDSurvivesAnUpgrade(t *testing.T) {
 		"dd5ee4ed": "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
 	} {
 		dir := t.TempDir()
-		archive, err := zip.OpenReader(filepath.Join("testdata", release, "member.zip"))
+		fixtures := filepath.Join("..", "..", "testdata", release)
+		clusterID, err := os.ReadFile(filepath.Join(fixtures, "cluster-id.txt"))
+		require.NoError(t, err)
+		archive, err := zip.OpenReader(filepath.Join(fixtures, "member.zip"))
 		require.NoError(t, err)
 		require.NoError(t, os.CopyFS(dir, archive))
 		require.NoError(t, archive.Close())
@@ -39,7 +42,7 @@ func TestClusterIDSurvivesAnUpgrade(t *testing.T) {
 				got, err := conn.Get(t.Context(), "key")
 				require.NoError(t, err)
 				require.Len(t, got.Kvs, 1)
-				require.Equal(t, releasedLines(t, release, "cluster-id.txt")[0], fmt.Sprint(got.Header.ClusterId))
+				require.Equal(t, strings.TrimSpace(string(clusterID)), fmt.Sprint(got.Header.ClusterId))
 			})
 		}
 	}

@@ -17,30 +17,34 @@ import (
 	"go.uber.org/zap"
 )
 
-// releases are the directories in testdata that record a release, oldest first.
-var releases = []string{"20c9781", "d16ed477", "81f45b62", "234cdcbd", "dd5ee4ed"}
+// testdata/recording has the flags, and the results of command lines and requests,
+// at the last release. To break one on purpose, change or delete its line. If a
+// user's page of that release shows it, the same commit adds the upgrade step to the
+// changelog.
+//
+// At a release, add lines for what is new, and run the tests named TestRecorded...
+// with -record.
+var record = flag.Bool("record", false, "rewrite the files in testdata/recording")
 
-var record = flag.Bool("record", false, "rewrite the files of the last release; run this at its commit")
-
-func releasedLines(t *testing.T, release, name string) []string {
+func readRecording(t *testing.T, name string) []string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("testdata", release, name))
+	text, err := os.ReadFile(filepath.Join("testdata", "recording", name))
 	require.NoError(t, err)
 	return strings.Split(strings.TrimSpace(string(text)), "\n")
 }
 
-// recordLines writes a file of the last release, if -record is set.
+// recordLines writes a file of the recording, if -record is set.
 func recordLines(t *testing.T, name string, lines []string) {
 	t.Helper()
 	if *record {
-		path := filepath.Join("testdata", releases[len(releases)-1], name)
+		path := filepath.Join("testdata", "recording", name)
 		require.NoError(t, os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o600))
 	}
 }
 
-// TestReleasedFlags checks that every command and flag of a release still exists,
+// TestRecordedFlags checks that each recorded command and flag still exists,
 // with the same shorthand, type and default.
-func TestReleasedFlags(t *testing.T) {
+func TestRecordedFlags(t *testing.T) {
 	var today []string
 	describe := func(command string, flags *pflag.FlagSet) {
 		flags.VisitAll(func(f *pflag.Flag) {
@@ -52,15 +56,12 @@ func TestReleasedFlags(t *testing.T) {
 	}
 	describe("etcd", newEtcdFlags().set)
 	recordLines(t, "flags.txt", today)
-	for _, release := range releases {
-		require.Subset(t, today, releasedLines(t, release, "flags.txt"), release)
-	}
+	require.Subset(t, today, readRecording(t, "flags.txt"))
 }
 
-// TestReleasedExitCodes checks that command lines have the same exit codes as at
-// each release. The last release begins with the lines of the earlier ones, so
-// each line runs once.
-func TestReleasedExitCodes(t *testing.T) {
+// TestRecordedCommands runs the lines of commands.txt, whose columns are the exit
+// code and the arguments.
+func TestRecordedCommands(t *testing.T) {
 	served := background(t, "serve", "--dir", t.TempDir(), "--listen=127.0.0.1:0", "--client-listen=127.0.0.1:0", "--election-timeout=100ms")
 	_, address, _ := strings.Cut(served(), " at ")
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
@@ -73,15 +74,12 @@ func TestReleasedExitCodes(t *testing.T) {
 		"$SERVER", "--timeout=1m --endpoints="+address, "$SILENT", "--timeout=20ms --endpoints="+silent.Addr().String())
 
 	var today []string
-	for _, line := range releasedLines(t, releases[len(releases)-1], "commands.txt") {
+	for _, line := range readRecording(t, "commands.txt") {
 		_, args, _ := strings.Cut(line, "\t")
 		code, out := output(t.Context(), strings.Fields(expand.Replace(args))...)
 		t.Logf("%s: %.200s", args, out)
 		today = append(today, fmt.Sprintf("%d\t%s", code, args))
 	}
 	recordLines(t, "commands.txt", today)
-	for _, release := range releases {
-		want := releasedLines(t, release, "commands.txt")
-		require.Equal(t, want, today[:len(want)], release)
-	}
+	require.Equal(t, readRecording(t, "commands.txt"), today)
 }

@@ -14,35 +14,29 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestReleasedRoutes sends the requests of routes.txt, whose columns are the HTTP
+// TestRecordedRoutes sends the requests of routes.txt, whose columns are the HTTP
 // status, the request, and the response's JSON fields or metrics. The status must
 // be the same, and no name may be missing.
-func TestReleasedRoutes(t *testing.T) {
-	for _, release := range releases[slices.Index(releases, "81f45b62"):] { // the first with that file
-		t.Run(release, func(t *testing.T) {
-			served := background(t, "serve", "--dir", t.TempDir(), "--listen=127.0.0.1:0", "--client-listen=127.0.0.1:0", "--election-timeout=100ms")
-			_, address, _ := strings.Cut(served(), " at ")
-			// A write waits for the election, on which the health checks depend.
-			code, out := output(t.Context(), "put", "b", "1", "--timeout=1m", "--endpoints="+address)
-			require.Zero(t, code, out)
+func TestRecordedRoutes(t *testing.T) {
+	served := background(t, "serve", "--dir", t.TempDir(), "--listen=127.0.0.1:0", "--client-listen=127.0.0.1:0", "--election-timeout=100ms")
+	_, address, _ := strings.Cut(served(), " at ")
+	// A write waits for the election, on which the health checks depend.
+	code, out := output(t.Context(), "put", "b", "1", "--timeout=1m", "--endpoints="+address)
+	require.Zero(t, code, out)
 
-			var today []string
-			for _, line := range releasedLines(t, release, "routes.txt") {
-				columns := append(strings.Split(line, "\t"), "") // the names are optional
-				request := columns[1]
-				status, body := send(t, address, request)
-				names := namesIn(body)
-				today = append(today, strings.TrimSpace(fmt.Sprintf("%d\t%s\t%s", status, request, strings.Join(names, " "))))
-				if !*record {
-					require.Equal(t, columns[0], fmt.Sprint(status), "%s: %s", request, body)
-					require.Subset(t, names, strings.Fields(columns[2]), request)
-				}
-			}
-			if release == releases[len(releases)-1] {
-				recordLines(t, "routes.txt", today)
-			}
-		})
+	var today []string
+	for _, line := range readRecording(t, "routes.txt") {
+		columns := append(strings.Split(line, "\t"), "") // the names are optional
+		request := columns[1]
+		status, body := send(t, address, request)
+		names := namesIn(body)
+		today = append(today, strings.TrimSpace(fmt.Sprintf("%d\t%s\t%s", status, request, strings.Join(names, " "))))
+		if !*record {
+			require.Equal(t, columns[0], fmt.Sprint(status), "%s: %s", request, body)
+			require.Subset(t, names, strings.Fields(columns[2]), request)
+		}
 	}
+	recordLines(t, "routes.txt", today)
 }
 
 // send sends a request of the form "METHOD PATH [BODY]".
