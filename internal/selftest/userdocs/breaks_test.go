@@ -1,0 +1,27 @@
+//go:build extended
+
+package userdocs
+
+// release is the last release. At the next one, change it, and empty the lists
+// below.
+const release = "15c13a1f2"
+
+// These lists have the deliberate breaks since the release. Add an entry, with its
+// reason, in the commit that adds the upgrade step to CHANGELOG.md. An entry that
+// is not needed fails the tests.
+
+// goneNames are the Go names, package paths and fuzz targets that a page shows, and
+// that no longer exist. Spell each as the failure does.
+var goneNames []string
+
+// programEdits do to the release's Go code what an upgrade step tells a user to do.
+// The README's program is the file "README.md". For example:
+//
+//	{files: "examples/", old: "tenet.Start(", new: "tenet.StartKV("},
+//	{files: "examples/shop/", drop: true},
+var programEdits []edit
+
+// scriptEdits do the same to the "sh run" blocks of a page. For example:
+//
+//	{files: "README.md", old: "check calls.csv", new: "check --model kv calls.csv"},
+var scriptEdits []edit
