@@ -19,11 +19,12 @@ import (
 // covers "serve" of d16ed477 and 234cdcbd.
 func TestClusterIDSurvivesAnUpgrade(t *testing.T) {
 	for release, flags := range map[string]string{
-		"20c9781":  "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
-		"d16ed477": "--listen-peer-urls http://127.0.0.1:0 --initial-advertise-peer-urls http://127.0.0.1:0 --listen-client-urls http://127.0.0.1:0 --election-timeout 100 --data-dir",
-		"81f45b62": "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
-		"234cdcbd": "--listen-peer-urls http://127.0.0.1:0 --initial-advertise-peer-urls http://127.0.0.1:0 --listen-client-urls http://127.0.0.1:0 --election-timeout 100 --data-dir",
-		"dd5ee4ed": "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
+		"20c9781":   "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
+		"d16ed477":  "--listen-peer-urls http://127.0.0.1:0 --initial-advertise-peer-urls http://127.0.0.1:0 --listen-client-urls http://127.0.0.1:0 --election-timeout 100 --data-dir",
+		"81f45b62":  "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
+		"234cdcbd":  "--listen-peer-urls http://127.0.0.1:0 --initial-advertise-peer-urls http://127.0.0.1:0 --listen-client-urls http://127.0.0.1:0 --election-timeout 100 --data-dir",
+		"dd5ee4ed":  "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
+		"15c13a1f2": "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
 	} {
 		dir := t.TempDir()
 		fixtures := filepath.Join("..", "..", "testdata", release)
