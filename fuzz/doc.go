@@ -13,11 +13,7 @@
 // To fuzz one protocol, use its own package, as in "go test ./raft -run '^$' -fuzz .". See
 // https://github.com/tenet-go/tenet/blob/main/docs/check/fuzzing.md.
 //
-// The targets of raft, multipaxos, paxos, twopc and lock are also in the
-// subdirectories of this package. Those compile faster, because they have no
-// other tests.
-//
-//   - FuzzProtocols runs the targets of those packages. An input selects one.
+//   - FuzzProtocols runs the targets of the main protocols. An input selects one.
 //   - Each Fuzz...Schedules target, such as FuzzRaftSchedules, turns its input
 //     into a schedule of one protocol, including faults, and checks the safety
 //     properties after each step.

@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
-	"github.com/tenet-go/tenet/paxos/paxostest"
 	"github.com/tenet-go/tenet/paxos/register"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -16,9 +16,9 @@ import (
 // FuzzRegisterSchedules takes any bytes as a schedule of a register that moves among
 // five nodes, and is deleted.
 func FuzzRegisterSchedules(f *testing.F) {
-	c := paxostest.Moving()
+	c := paxosmodel.Moving()
 	c.Deleters = 1
-	system, err := paxostest.Register(c)
+	system, err := paxosmodel.Register(c)
 	require.NoError(f, err)
 	fuzztest.Fuzz(f, system, fuzztest.Options{})
 }

@@ -79,10 +79,6 @@ var ErrRunning = groups.ErrRunning
 // have the only copy of acknowledged commands, so do not restart or repair it.
 var ErrLogsDiffer = loop.ErrDiverged
 
-// ErrDiverged is the same value as [ErrLogsDiffer]. Prefer that name, because
-// replicated.ErrDiverged is another error, with the opposite remedy.
-var ErrDiverged = ErrLogsDiffer
-
 // Recover reads a group's records from the log. The group does not run until
 // Group.Start. The error matches ErrRunning if the group is already running,
 // ErrDestroyed if it was destroyed, and ErrClosed if the group or the host was

@@ -14,15 +14,8 @@ func (h *Host) SetIncomplete(group uint64, incomplete bool) error {
 	return h.markers(group).SetIncomplete(incomplete)
 }
 
-// Incomplete returns what SetIncomplete has recorded. An unreadable record counts
-// as true.
-func (h *Host) Incomplete(group uint64) bool {
-	incomplete, err := h.markers(group).Incomplete()
-	return incomplete || err != nil
-}
-
-// ReadIncomplete is for Tenet's own services. It is Incomplete, but fails if the data
-// directory cannot be read.
+// ReadIncomplete is for Tenet's own services. It returns what SetIncomplete has
+// recorded, and fails if the data directory cannot be read.
 func (h *Host) ReadIncomplete(_ private.Key, group uint64) (bool, error) {
 	return h.markers(group).Incomplete()
 }

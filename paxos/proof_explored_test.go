@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/paxostest"
@@ -39,7 +40,7 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 }
 
 func TestRunsRefuteOtherQuorums(t *testing.T) {
-	system, options := proved(t, paxostest.Config{Acceptors: 3, Proposers: 1, Clients: 1, Rounds: 1})
+	system, options := proved(t, paxosmodel.Config{Acceptors: 3, Proposers: 1, Clients: 1, Rounds: 1})
 	options.Constants["Phase1Quorums"] = "{Acceptors}"
 	monitor, err := prooftest.NewMonitor(options)
 	require.NoError(t, err)
@@ -49,9 +50,9 @@ func TestRunsRefuteOtherQuorums(t *testing.T) {
 	require.ErrorContains(t, result.Violation, "it is false that the set is a quorum of phase 1")
 }
 
-func proved(t *testing.T, c paxostest.Config) (*explore.System, prooftest.Options) {
+func proved(t *testing.T, c paxosmodel.Config) (*explore.System, prooftest.Options) {
 	t.Helper()
-	system, err := paxostest.System(c)
+	system, err := paxosmodel.System(c)
 	require.NoError(t, err)
 	nodes := system.Nodes
 	acceptors, err := quorum.Majority(nodes[:c.Acceptors]...)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
@@ -29,18 +30,18 @@ const changeUntil = 10
 // replicated, and one third also changes the members.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	var all prooftest.Coverage
-	system, options := proved(t, rafttest.Config{Name: "one node", Nodes: 1, MaxTerm: 2, Commands: 1, Reads: 1, Crashes: 1}, 2)
+	system, options := proved(t, raftmodel.Config{Name: "one node", Nodes: 1, MaxTerm: 2, Commands: 1, Reads: 1, Crashes: 1}, 2)
 	all.Search(t, system, options)
 
-	nodes := rafttest.First(3)
-	plain := rafttest.Config{
+	nodes := raftmodel.First(3)
+	plain := raftmodel.Config{
 		Name: "without options", Nodes: 3, Heartbeats: true, LeaderTimeouts: true, Commands: 4, Reads: 3,
 		Snapshotting: nodes, Transferring: nodes, Crashes: 2, MaxTerm: 3,
 	}
 	shipped := plain
 	shipped.Name, shipped.PreVote, shipped.CheckQuorum = "with the options of replicated", nodes, nodes
 	runs := walk.Options{Runs: 10, Events: 250, Crashes: 2, Timing: rafttest.Timing, AskEvery: rafttest.AskEvery}
-	for _, c := range []rafttest.Config{plain, shipped} {
+	for _, c := range []raftmodel.Config{plain, shipped} {
 		system, options = proved(t, c, maxTerm)
 		all.Simulate(t, system, options, runs)
 	}
@@ -57,11 +58,11 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 	all.Check(t, "the cluster has no leases and no witnesses")
 }
 
-func proved(t *testing.T, c rafttest.Config, terms int) (*explore.System, prooftest.Options) {
+func proved(t *testing.T, c raftmodel.Config, terms int) (*explore.System, prooftest.Options) {
 	t.Helper()
-	system, err := rafttest.System(c)
+	system, err := raftmodel.System(c)
 	require.NoError(t, err)
-	lists := append([][]replog.Member{members(rafttest.First(c.Nodes - c.Spare)...)}, c.Changes...)
+	lists := append([][]replog.Member{members(raftmodel.First(c.Nodes - c.Spare)...)}, c.Changes...)
 	return system, raft.ProofOptions(c.Nodes, lists, map[string]string{
 		"Term":  fmt.Sprint("0..", terms),
 		"Index": fmt.Sprint("0..", terms+c.Commands+2*int(c.ChangeUntil)),

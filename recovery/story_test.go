@@ -7,11 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/logmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery/recoverytest"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog"
-	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
 // story drives three machines event by event, and checks the safety properties after
@@ -87,7 +87,7 @@ func (s *story) begin(view uint64, chain ...machine.NodeID) {
 // propose proposes the next command: "1", "2"...
 func (s *story) propose(at machine.NodeID) {
 	s.commands++
-	s.ask(at, s.commands, s.log().Propose(logtest.Data(int(s.commands))))
+	s.ask(at, s.commands, s.log().Propose(logmodel.Data(int(s.commands))))
 }
 
 // read asks for a read, and reports whether it is answered without a message.

@@ -11,33 +11,33 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
-	"github.com/tenet-go/tenet/twopc/twopctest"
 )
 
 // The theorems run on all transitions of two small models, and in simulations
 // with 2 coordinators and 3 participants.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	var all prooftest.Coverage
-	for _, c := range []twopctest.Config{
+	for _, c := range []twopcmodel.Config{
 		{Name: "a crash", Participants: 1, Scopes: [][]machine.NodeID{{1}}, ReadOnly: true, Forget: true, Repeat: true, Crashes: 1},
 		{Name: "peers", Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}},
 	} {
 		system, options := proved(t, c)
 		all.Search(t, system, options)
 	}
-	workload := twopctest.Workload(6, 3, 2)
+	workload := twopcmodel.Workload(6, 3, 2)
 	workload.Abort, workload.Repeat = true, true
 	system, options := proved(t, workload)
-	all.Simulate(t, system, options, walk.Options{Runs: 5, Events: 250, Timing: twopctest.Timing, AskEvery: twopctest.AskEvery})
+	all.Simulate(t, system, options, walk.Options{Runs: 5, Events: 250, Timing: twopcmodel.Timing, AskEvery: twopcmodel.AskEvery})
 	all.Check(t)
 }
 
-func proved(t *testing.T, c twopctest.Config) (*explore.System, prooftest.Options) {
+func proved(t *testing.T, c twopcmodel.Config) (*explore.System, prooftest.Options) {
 	t.Helper()
-	system, err := twopctest.System(c)
+	system, err := twopcmodel.System(c)
 	require.NoError(t, err)
 	p := system.Protocol.(*twopc.Protocol)
 	set := func(nodes twopc.NodeSet) string {

@@ -223,6 +223,10 @@ func (f *checkFlags) options() (linearizability.Options, error) {
 	if f.limits.timeout < 0 {
 		return o, fmt.Errorf("--timeout %v: expected 0 or more", f.limits.timeout)
 	}
+	// The library's entry "defaults" would give a verdict that rests on guesses.
+	if slices.Contains(f.model.readings, "defaults") {
+		return o, errors.New("--reading defaults: expected QUESTION=ANSWER; without the flag, the check names each question that matters")
+	}
 	var err error
 	o.Memory, err = f.limits.bytes()
 	return o, err
@@ -362,9 +366,6 @@ func wasInUse(h *history.History) bool {
 // findsNil reports whether a call of model kv found nil in a key. In a store that
 // begins with empty strings, none does, unless nil was stored there before.
 func findsNil(h *history.History) bool {
-	if readsNil(h) { // releases count a plain read even if nil was stored
-		return true
-	}
 	// A call such as put-if-absent finds the initial value, and must not count.
 	m, err := model.New("kv", model.Options{Init: history.String(""), HasInit: true})
 	if err != nil {

@@ -90,12 +90,10 @@ func TestEachReductionCanBeTurnedOff(t *testing.T) {
 func TestViolationsAreShownEvenIfTheyCannotBeKept(t *testing.T) {
 	withBroken(t)
 	t.Setenv("TMPDIR", t.TempDir())
-	for verb, want := range map[string]string{"explore": "tenet: cannot save the schedule: ", "simulate": "a violation is saved to a temporary file"} {
-		code, out, errs := tenet(t, "", verb, "broken", "--keep", filepath.Join(t.TempDir(), "none", "s"))
-		require.Equal(t, exitViolated, code)
-		require.Contains(t, out, `The property "nothing is sent" (always) is violated after 1 event:`)
-		require.Contains(t, errs, want)
-	}
+	code, out, errs := tenet(t, "", "explore", "broken", "--keep", filepath.Join(t.TempDir(), "none", "s"))
+	require.Equal(t, exitViolated, code)
+	require.Contains(t, out, `The property "nothing is sent" (always) is violated after 1 event:`)
+	require.Contains(t, errs, "tenet: cannot save the schedule: ")
 }
 
 // TestSimulatedSystemsAreMadeAgain checks that a replayed schedule of a

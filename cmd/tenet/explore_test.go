@@ -160,3 +160,9 @@ func TestSimulateShrinksViolationsThatReplay(t *testing.T) {
 	require.Equal(t, exitViolated, code, errs)
 	require.Contains(t, out, "nothing is sent")
 }
+
+func TestNegativeCrashesAreRefused(t *testing.T) {
+	code, _, errs := tenet(t, "", "explore", "paxos", "--crashes", "-1")
+	require.Equal(t, exitUsage, code, errs)
+	require.Contains(t, errs, "--crashes -1: expected 0 or more")
+}

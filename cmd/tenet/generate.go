@@ -45,7 +45,7 @@ these flags, the history of an object is linearizable, unless --corrupt changes 
 ` + generateHelp(),
 		Example: `  tenet history generate --model list-append --transactions 100000 --sessions 20 --anomaly G1c -o g1c.edn
   tenet history generate --model transactions --isolation causal --format plume-text
-  tenet history generate --model queue --operations 1000 --corrupt 3`,
+  tenet history generate --model queue -n 1000 --corrupt 3`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error { return f.run(command) },
 	}
@@ -57,7 +57,6 @@ func (f *generateFlags) register(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVarP(&f.model, "model", "m", "list-append", "model: "+strings.Join(generateModels(), ", "))
 	flags.IntVarP(&f.shape.Transactions, "transactions", "n", 1000, "number of transactions, or of operations on an object")
-	flags.IntVar(&f.shape.Transactions, "operations", 1000, "alias of --transactions")
 	flags.IntVar(&f.shape.Sessions, "sessions", 10, "number of clients, each with at most one transaction open")
 	flags.IntVar(&f.shape.Keys, "keys", 0, "keys in use at once (default: 10 for transactions, no keys for objects)")
 	flags.IntVar(&f.shape.WritesPerKey, "writes-per-key", 32, "number of writes after which a key is replaced by a new one; limits the length of lists")

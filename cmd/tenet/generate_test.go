@@ -20,7 +20,7 @@ func TestGenerate(t *testing.T) {
 		{[]string{"--model", "rw-register", "-n", "40", "--isolation", "causal", "--format", "plume-text"}, []string{"plume-text", "transactions (named", "operations   40", "no times"}},
 		{[]string{"--model", "transactions", "-n", "40", "--format", "dbcop"}, []string{"dbcop", "operations   40"}},
 		{[]string{"--model", "kv", "-n", "30", "--anomaly", "CyclicHB", "--format", "jepsen-json"}, []string{"jepsen-json", "operations   34", "write"}},
-		{[]string{"--model", "queue", "--operations", "20", "--corrupt", "2"}, []string{"operations   20", "enqueue"}},
+		{[]string{"--model", "queue", "-n", "20", "--corrupt", "2"}, []string{"operations   20", "enqueue"}},
 		{[]string{"--model", "register", "-n", "20", "--format", "violin-log"}, []string{"violin-log", "operations   20"}},
 	} {
 		path := filepath.Join(dir, "history")

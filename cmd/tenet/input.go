@@ -153,7 +153,7 @@ func (f *modelFlags) register(command *cobra.Command, names []string) {
 	flags.StringVar(&f.failedCAS, "failed-cas", "not-applied", "meaning of a failed compare-and-set: not-applied (no effect) or observed (it saw another value)")
 	flags.StringVar(&f.nilReads, "nil-reads", "value", "meaning of a read of nil: value (the register held nil) or unknown (no information, as in Knossos)")
 	flags.IntVar(&f.permits, "permits", 0, "permits of a semaphore (default 1)")
-	flags.StringSliceVar(&f.readings, "reading", nil, "how to read ambiguous operations: defaults, or any of "+strings.Join(history.Questions(), ", "))
+	flags.StringSliceVar(&f.readings, "reading", nil, "how to read ambiguous operations: any of "+strings.Join(history.Questions(), ", "))
 	complete(command, "model", names)
 	complete(command, "failed-cas", []string{"not-applied", "observed"})
 	complete(command, "nil-reads", []string{"value", "unknown"})

@@ -75,7 +75,7 @@ one mutant; 1 otherwise; 2 usage error, or a check fails on the unmodified sourc
 		RunE: func(command *cobra.Command, args []string) error { return f.run(command, args[0]) },
 	}
 	flags := command.Flags()
-	flags.StringVar(&f.only, "only", "", "run only the mutants whose current or former names match this `regexp`")
+	flags.StringVar(&f.only, "only", "", "run only the mutants whose names match this `regexp`")
 	flags.StringSliceVar(&f.groups, "group", nil, "run only these groups of mutants: syntax, scenario, spec")
 	flags.StringSliceVar(&f.rungs, "rungs", nil, "run only these checks; surviving mutants then need no justification")
 	flags.IntVar(&f.sample, "sample", 0, "run only this many mutants, evenly spaced")
@@ -113,13 +113,7 @@ func (f *mutantsFlags) run(command *cobra.Command, protocol string) error {
 	if t.all, t.dropped, err = subject.Mutants(command.Context(), t.root, f.groups); err != nil {
 		return err
 	}
-	renamed := matchReleasedNames(subject.Name, pattern)
-	t.chosen = f.choose(t.all, pattern, renamed)
-	for i := range t.chosen {
-		if name := t.chosen[i].Name; renamed[name] != "" {
-			warn(command, "the mutant %q has been replaced by %q", renamed[name], name)
-		}
-	}
+	t.chosen = f.choose(t.all, pattern)
 	switch {
 	case len(t.chosen) == 0:
 		return errors.New("no mutant matches; --list lists them")
@@ -232,13 +226,12 @@ func (f *mutantsFlags) validate() (*regexp.Regexp, error) {
 	return pattern, nil
 }
 
-// choose returns the mutants that the flags select. renamed is the result of
-// matchReleasedNames.
-func (f *mutantsFlags) choose(all []matrix.Mutant, pattern *regexp.Regexp, renamed map[string]string) []matrix.Mutant {
+// choose returns the mutants that the flags select.
+func (f *mutantsFlags) choose(all []matrix.Mutant, pattern *regexp.Regexp) []matrix.Mutant {
 	var chosen []matrix.Mutant
 	for i := range all {
 		m := &all[i]
-		if pattern.MatchString(m.Name) || renamed[m.Name] != "" {
+		if pattern.MatchString(m.Name) {
 			chosen = append(chosen, *m)
 		}
 	}

@@ -65,8 +65,8 @@ func TestASampleByNameSurvivesAChange(t *testing.T) {
 		all = append(all, matrix.Mutant{Name: strconv.Itoa(i)})
 	}
 	f := &mutantsFlags{sample: 10, byName: true}
-	before := f.choose(all, regexp.MustCompile(""), nil)
-	after := f.choose(append([]matrix.Mutant{{Name: "added"}}, all...), regexp.MustCompile(""), nil)
+	before := f.choose(all, regexp.MustCompile(""))
+	after := f.choose(append([]matrix.Mutant{{Name: "added"}}, all...), regexp.MustCompile(""))
 	require.Len(t, before, 10)
 	require.Subset(t, after, before[:9])
 

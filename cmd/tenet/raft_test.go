@@ -14,6 +14,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/rafttest"
@@ -49,12 +50,12 @@ func TestBugsPlantedInRaftAreFoundAndReplayed(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "found.schedule")
 		code, out, errs := tenet(t, "", append(args, "--keep", path)...)
 		require.Equal(t, exitViolated, code, "%s: %s%s", verb, out, errs)
-		require.Contains(t, out, `The property "`+rafttest.VoteIsDurable+`" (always) is violated`, verb)
+		require.Contains(t, out, `The property "`+raftmodel.VoteIsDurable+`" (always) is violated`, verb)
 		require.Contains(t, out, "tenet replay "+path)
 
 		code, out, errs = tenet(t, "", "replay", path)
 		require.Equal(t, exitViolated, code, errs)
-		require.Contains(t, out, `The property "`+rafttest.VoteIsDurable+`" (always) is violated`, verb)
+		require.Contains(t, out, `The property "`+raftmodel.VoteIsDurable+`" (always) is violated`, verb)
 
 		// Without the bug, the schedule delivers a vote that was not sent yet.
 		kept, err := os.ReadFile(path)
@@ -73,7 +74,7 @@ func TestExploreRaft(t *testing.T) {
 	require.NoError(t, json.Unmarshal([]byte(out), &r))
 	require.Equal(t, "holds", r.Outcome)
 	require.Equal(t, "raft --model=MCSingle", r.System)
-	require.Contains(t, r.Always, rafttest.ElectionSafety)
+	require.Contains(t, r.Always, raftmodel.ElectionSafety)
 	require.Empty(t, r.Unreached)
 	require.Equal(t, "1 node, terms to 3, 2 commands, 1 read, 2 crashes of any node, unreliable network", r.Bounds)
 	require.Positive(t, r.Actions[raft.ActionPropose])

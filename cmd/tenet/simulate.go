@@ -81,7 +81,9 @@ func (f *simulateFlags) run(command *cobra.Command, p *evidence.Protocol, chosen
 		return err
 	}
 	warnOfFlags(command, p.Simulated.Systems, chosen)
-	f.keep = usableKeep(command, f.keep)
+	if err := checkKeep(f.keep); err != nil {
+		return err
+	}
 	ctx := command.Context()
 	debug.SetGCPercent(gcPercent) // heaps are small and short-lived
 	line := newStatusLine(command)

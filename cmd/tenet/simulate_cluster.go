@@ -71,7 +71,7 @@ Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
 	flags.IntVar(&f.search.Workers, "workers", 0, "number of concurrent runs (default one per CPU); does not affect the result")
 	flags.StringVar(&f.system, "system", f.names[0], "service to simulate: "+strings.Join(f.names, ", ")+", or all in turn")
 	flags.StringToStringVar(&f.search.Settings, "set", nil, "override settings that the seed would choose, as name=value,...")
-	warnOfRepeats(command, "set")
+	refuseRepeats(command, "set")
 	flags.StringVar(&f.replay, "replay", "", "run the plan in this `file`")
 	flags.StringVar(&f.keep, "keep", "", "save the plan of a violation to this `file` (default a temporary file)")
 	flags.BoolVar(&f.log, "log", false, "print the faults, commands and log messages of a single run to standard error")
@@ -98,7 +98,9 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 	if f.replay != "" {
 		return f.runPlan(command, log)
 	}
-	f.keep = usableKeep(command, f.keep)
+	if err := checkKeep(f.keep); err != nil {
+		return err
+	}
 	totals, err := f.find(command, log)
 	if err != nil {
 		return err
@@ -285,8 +287,6 @@ type clusterReport struct {
 	Violations []*clusterViolation      `json:"violations,omitempty"` // with --keep-going
 	// Diverged says, with --replay, why the run may not be the one that was saved.
 	Diverged string `json:"diverged,omitempty"`
-	// Known is always empty, since no failure is excused. Releases have the field.
-	Known map[string]int `json:"known_failures,omitempty"`
 	// Proofs counts the runs that have kept the assumptions of each code proof.
 	Proofs assumed.Tally `json:"proofs,omitempty"`
 

@@ -13,11 +13,18 @@ import (
 	"github.com/tenet-go/tenet/internal/sample"
 )
 
-func TestSimulateClusterWarnsOfMistakes(t *testing.T) {
-	code, _, errs := tenet(t, "", "simulate", "cluster", "--seed", "2", "--set", "nodes=3", "--set", "nodes=1", "--keep", filepath.Join(t.TempDir(), "missing", "plan.json"))
-	require.Equal(t, exitHolds, code, errs)
-	require.Contains(t, errs, "warning: --set nodes=1 replaces an earlier value")
-	require.Contains(t, errs, "a violation is saved to a temporary file")
+func TestSimulateRefusesMistakesBeforeItRuns(t *testing.T) {
+	dir := t.TempDir()
+	for want, args := range map[string][]string{
+		"nodes is set twice":              {"cluster", "--set", "nodes=3", "--set", "nodes=1"},
+		"a file in an existing directory": {"cluster", "--keep", filepath.Join(dir, "missing", "plan.json")},
+		"is a directory: expected a file": {"paxos", "--keep", dir},
+	} {
+		code, out, errs := tenet(t, "", append([]string{"simulate"}, args...)...)
+		require.Equal(t, exitUsage, code, errs)
+		require.Contains(t, errs, want)
+		require.Empty(t, out)
+	}
 }
 
 func TestSimulateClusterReportsAMissedTarget(t *testing.T) {

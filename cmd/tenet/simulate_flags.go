@@ -1,7 +1,7 @@
 package main
 
 import (
-	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,40 +10,38 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// The mistakes in this file are warnings, because releases accept them.
-
-// usableKeep returns the file of --keep, or "" for a temporary file if it is not a
-// file in an existing directory. So a long search does not lose its result.
-func usableKeep(command *cobra.Command, name string) string {
-	_, err := os.Stat(filepath.Dir(name) + string(filepath.Separator))
-	if info, statErr := os.Stat(name); statErr == nil && info.IsDir() {
-		err = errors.New("it is a directory")
+// checkKeep returns an error unless --keep names a file in an existing directory.
+// It runs first, so that a long search does not end without a place for its result.
+func checkKeep(name string) error {
+	if info, err := os.Stat(name); err == nil && info.IsDir() {
+		return fmt.Errorf("--keep %s is a directory: expected a file", name)
 	}
-	if err != nil {
-		command.PrintErrf("warning: --keep %s: %v; a violation is saved to a temporary file\n", name, err)
-		return ""
+	// With the separator, Stat also fails if the parent is a file.
+	if _, err := os.Stat(filepath.Dir(name) + string(filepath.Separator)); err != nil {
+		return fmt.Errorf("--keep %s: %w: expected a file in an existing directory", name, err)
 	}
-	return name
+	return nil
 }
 
-// warnOfRepeats makes a flag of name=value pairs warn if a name is repeated.
-func warnOfRepeats(command *cobra.Command, name string) {
+// refuseRepeats makes a flag of name=value pairs fail if a name is repeated.
+func refuseRepeats(command *cobra.Command, name string) {
 	flag := command.Flags().Lookup(name)
-	flag.Value = uniquePairs{flag.Value, command, name, map[string]bool{}}
+	flag.Value = uniquePairs{flag.Value, map[string]bool{}}
 }
 
 type uniquePairs struct {
 	pflag.Value
-	command *cobra.Command
-	flag    string
-	seen    map[string]bool
+	seen map[string]bool
 }
 
 func (u uniquePairs) Set(pairs string) error {
 	for pair := range strings.SplitSeq(pairs, ",") {
-		name, _, _ := strings.Cut(pair, "=")
+		name, _, isPair := strings.Cut(pair, "=")
+		if !isPair {
+			continue // the rest of a value that has a comma
+		}
 		if u.seen[name] {
-			u.command.PrintErrf("warning: --%s %s replaces an earlier value of %s\n", u.flag, pair, name)
+			return fmt.Errorf("%s is set twice: expected one value", name)
 		}
 		u.seen[name] = true
 	}

@@ -378,7 +378,7 @@ func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Mo
 	if f.simulate > 0 {
 		ctx, cancel := f.limited(command.Context())
 		defer cancel()
-		return simulateModel(ctx, m, check.SimulateOptions{
+		return m.Simulate(ctx, check.SimulateOptions{
 			Traces: f.simulate, Depth: f.depth, Generate: f.generate, Seed: f.seed, Workers: f.workers, Out: out, Progress: progress, Interval: interval,
 		})
 	}

@@ -24,8 +24,8 @@ func machineMemory() int64 {
 }
 
 // machineLimit returns the limit for values that stops an evaluation shortly
-// before the system would kill it. --memory and GOMEMLIMIT do not lower it: they
-// are targets, and a check that exceeds them still has a verdict.
+// before the system would kill it. GOMEMLIMIT does not lower it: that is a
+// target, and a check that exceeds it still has a verdict.
 func machineLimit(machine int64) datum.MemoryLimit {
 	// Building a set takes 2.25 times its size, while its array is copied.
 	value := machine / 5 * 2
@@ -39,7 +39,7 @@ func (f *storageFlags) valueLimit(machine int64, workers int) datum.MemoryLimit 
 	if memory > machine { // the user knows better, as with swap space
 		l = machineLimit(memory)
 	}
-	if !f.strictMemory {
+	if memory == 0 { // no --memory
 		return l
 	}
 	l.Value = min(l.Value, max(memory, leastValueMemory))

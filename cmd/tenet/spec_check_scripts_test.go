@@ -41,19 +41,17 @@ func TestValueLimit(t *testing.T) {
 		value, growth int64
 	}{
 		{storageFlags{}, 16 * gib, 35 * gib},
-		{storageFlags{bytes: 100 * mib}, 16 * gib, 35 * gib},
 		{storageFlags{bytes: 80 * gib}, 32 * gib, 70 * gib},
-		{storageFlags{bytes: 100 * mib, strictMemory: true}, 100 * mib, 316 * mib},
-		{storageFlags{bytes: 1, strictMemory: true}, 64 * mib, 208 * mib},
-		{storageFlags{bytes: 30 * gib, strictMemory: true}, 16 * gib, 35 * gib},
+		{storageFlags{bytes: 100 * mib}, 100 * mib, 316 * mib},
+		{storageFlags{bytes: 1}, 64 * mib, 208 * mib},
+		{storageFlags{bytes: 30 * gib}, 16 * gib, 35 * gib},
 	} {
 		l := c.flags.valueLimit(40*gib, 2)
 		require.Equal(t, []int64{c.value, c.growth}, []int64{l.Value, l.Growth}, c)
 	}
 }
 
-// Release 6 took these walks, and exited with 0.
-func TestSimulationsOfEarlierReleasesStillRun(t *testing.T) {
+func TestWalksWithTemporalPropertiesAndAssumedModes(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for file, text := range map[string]string{
 		"Hidden.tla": `---- MODULE Hidden ---- VARIABLE x Spec == x = 0 /\ [][x' = x]_x P == \EE y : <>(x = y) ====`,
@@ -72,7 +70,8 @@ func TestSimulationsOfEarlierReleasesStillRun(t *testing.T) {
 		{"Hidden.tla", 0, "cannot check a temporal formula of this form"},
 		{"Hidden.cfg", 0, "was left out"},
 		{"Hidden.cfg --temporal", 255, "CANNOT BE CHECKED"},
-		{"Mode.tla", 0, "pass -generate"},
+		{"Mode.tla", 10, "is false"},
+		{"Mode.tla --generate", 0, "2 random walks"},
 		{"Mode.tla -config Bfs", 10, "is false"},
 	} {
 		code, out, errs := tenet(t, "", strings.Fields("spec check --simulate 2 "+c.args)...)

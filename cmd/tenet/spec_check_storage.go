@@ -23,8 +23,6 @@ type storageFlags struct {
 	recover    string
 	metadir    string
 
-	strictMemory bool
-
 	bytes    int64         // the value of memory
 	interval time.Duration // the value of checkpoint
 	dir      string        // of this check's checkpoints
@@ -36,8 +34,7 @@ const defaultMetadir = "states"
 func (f *storageFlags) registerStorage(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVar(&f.memory, "memory", "0",
-		"spill states to disk above this `size`, such as 8GiB (0: half of the machine's memory); for TLC, the Java heap")
-	flags.BoolVar(&f.strictMemory, "strict-memory", false, "refuse a value that exceeds --memory, even if the machine could hold it")
+		"spill states to disk above this `size`, such as 8GiB, and refuse a single value that is larger (0: half of the machine's memory); for TLC, the Java heap")
 	flags.StringVar(&f.checkpoint, "checkpoint", "",
 		"write a checkpoint at this `interval`, such as 30m, and on an interrupt; a plain number is minutes (0: never)")
 	flags.StringVar(&f.recover, "recover", "", "resume from the checkpoint in this `directory`")
@@ -48,9 +45,6 @@ func (f *storageFlags) registerStorage(command *cobra.Command) {
 func (f *storageFlags) validateStorage() (err error) {
 	if f.bytes, err = parseBytes(f.memory); err != nil {
 		return fmt.Errorf("--memory %q: expected a size such as 500MB or 8GiB", f.memory)
-	}
-	if f.strictMemory && f.bytes == 0 {
-		return errors.New("--strict-memory needs --memory")
 	}
 	interval := cmp.Or(f.checkpoint, "0")
 	if _, err := strconv.ParseFloat(interval, 64); err == nil {

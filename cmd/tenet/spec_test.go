@@ -139,3 +139,10 @@ func TestSpecTrace(t *testing.T) {
 	require.Equal(t, outcomeViolated, r.Outcome)
 	require.Equal(t, map[string]string{"x": "0"}, r.Behavior[0].State)
 }
+
+func TestSpecEvalWarnsOfAnUnusedLibrary(t *testing.T) {
+	code, out, errs := tenet(t, "", "spec", "eval", "--library", ".", "1+1")
+	require.Equal(t, exitHolds, code, errs)
+	require.Contains(t, out, "2")
+	require.Contains(t, errs, "warning: --library has no effect")
+}

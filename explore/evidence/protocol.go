@@ -73,10 +73,6 @@ type Specification struct {
 	Folder, Library string
 	// Liveness names the models that have temporal properties.
 	Liveness []string
-	// Slow has no effect.
-	//
-	// Deprecated: TLC checks every model in the deep tier.
-	Slow []string
 	// Large are quick models that take a second or more. Package evidencetest
 	// leaves them to [Protocol.Climb], unless TENET_FULL is set.
 	Large []string

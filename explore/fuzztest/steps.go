@@ -33,10 +33,6 @@ type Target struct {
 	// if no node sets a named timer in some random runs.
 	ElectionTimer, LeaderTimer string
 
-	// State has no effect. It used to guide the fuzzer, which found no more bugs
-	// for it.
-	State func(*explore.World) uint64
-
 	// Timeouts is the bound of the calm phase that ends each run: within that many
 	// timeouts after the last fault, each liveness property must hold, and new
 	// requests must complete. In one timeout, every pending timer fires unless it is

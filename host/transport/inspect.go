@@ -57,25 +57,6 @@ func (c *TLS) Inspect(_ private.Key, cluster string, self machine.NodeID, hasPee
 	return found
 }
 
-// FirstToExpire returns the certificate with the earliest end among those that this end
-// presents, or nil if none can be read.
-//
-// Deprecated: Package host uses Inspect, which also covers the CA.
-func (c *TLS) FirstToExpire(private.Key) (first *x509.Certificate) {
-	now, err := c.load()
-	if err != nil {
-		return nil
-	}
-	client, _ := c.clientCertificate(now) // each attempt to dial reports a failure
-	for _, der := range slices.Concat(now.own.Certificate, client.Certificate) {
-		cert, err := x509.ParseCertificate(der)
-		if err == nil && (first == nil || cert.NotAfter.Before(first.NotAfter)) {
-			first = cert
-		}
-	}
-	return first
-}
-
 // checkAsPeer returns why a peer that trusts roots would refuse a chain, with the
 // remedy. It ignores an expiry, which has a report of its own.
 func (c *TLS) checkAsPeer(chain []*x509.Certificate, roots *x509.CertPool, usage x509.ExtKeyUsage) error {

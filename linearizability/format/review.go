@@ -18,13 +18,13 @@ import (
 // must read the same input from its start, with the given options. If check returns
 // an error, that meaning does not count. Review takes the other meanings from the
 // first 10,000 records or 4 MiB of each file, and the first 64 unused fields. It
-// tries at most 24, and none if read sets History.Readings to "defaults".
+// tries at most 24.
 func Review(opts Options, verdict engine.Outcome, read func(Options) (*history.History, error), check func(*history.History) (engine.Outcome, error)) error {
 	if verdict == engine.Undecided {
 		return nil
 	}
 	s := takeSurvey(opts, read, true)
-	if s == nil || slices.Contains(strings.Split(string(s.readings), ","), "defaults") {
+	if s == nil {
 		return nil
 	}
 	if isJepsen(s.detected) && opts.Order == OrderChecked {

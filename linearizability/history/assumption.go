@@ -122,7 +122,7 @@ func (r Readings) Validate() error {
 			return found && slices.Contains(strings.Split(answers, "|"), answer)
 		}
 		if !slices.ContainsFunc(questions, offers) {
-			return fmt.Errorf("--reading %q: expected defaults, or one of %s", entry, strings.Join(questions, ", "))
+			return fmt.Errorf("--reading %q: expected one of %s", entry, strings.Join(questions, ", "))
 		}
 		if first, _ := r.Answer(name); first != answer {
 			return fmt.Errorf("--reading %s is both %s and %s: expected one answer", name, first, answer)

@@ -6,8 +6,7 @@
 // The nodes run the real lock.Lease, lock.Table and lock.Guard, without
 // goroutines.
 //
-// [Evidence] returns everything that tenet verify checks. [System] builds a
-// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Evidence] returns everything that tenet verify checks.
 // [Models] lists the configurations that are checked against the TLA+ models of
 // the same names in spec/lock.
 package locktest

@@ -20,8 +20,8 @@ func Evidence() *evidence.Protocol {
 		Name:     "lock",
 		Title:    "locks with fencing tokens, for clients that may pause and whose clocks drift",
 		Packages: []string{"lock", "lock/client"},
-		Codec:    Codec{},
-		Drawn:    bounds.Bind(System, Config{Gets: []int{2, 6}, Using: both, Unlocking: first, TTL: 1, Length: 3, Apart: 1, Until: 12, Crashes: 1}),
+		Codec:    lockmodel.Codec{},
+		Drawn:    bounds.Bind(lockmodel.System, lockmodel.Config{Gets: []int{2, 6}, Using: both, Unlocking: first, TTL: 1, Length: 3, Apart: 1, Until: 12, Crashes: 1}),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "lock", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{"MCClocks"},
@@ -38,7 +38,7 @@ func Evidence() *evidence.Protocol {
 		},
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, m.Quick, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, lockmodel.System, m.Config, m.Quick, m.Deep))
 	}
 	return p
 }
@@ -46,9 +46,9 @@ func Evidence() *evidence.Protocol {
 // exploredFlags defines the flags of systems that are searched.
 func exploredFlags(f *declare.Flags) bounds.Build {
 	const most = 1000
-	c := &Config{}
+	c := &lockmodel.Config{}
 	clients := f.Int("clients", 2, 1, 8, "number of clients, with IDs from 1")
-	f.Cluster = func() []machine.NodeID { return bounds.Nodes(ServiceNode, *clients) }
+	f.Cluster = func() []machine.NodeID { return bounds.Nodes(lockmodel.ServiceNode, *clients) }
 	gets := f.Int("gets", 2, 1, most, "maximum number of lock requests per client")
 	f.Nodes(&c.Using, "using", nil, "clients that may write once")
 	f.Nodes(&c.Unlocking, "unlocking", nil, "clients that may release the lock")
@@ -63,12 +63,12 @@ func exploredFlags(f *declare.Flags) bounds.Build {
 	})
 	return func() (*explore.System, error) {
 		c.TTL, c.Gets = uint64(*ttl), slices.Repeat([]int{*gets}, *clients)
-		return System(*c)
+		return lockmodel.System(*c)
 	}
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
 func simulatedFlags(f *declare.Flags) bounds.Build {
 	clients := f.Int("clients", 6, 1, evidence.MostNodes-1, "number of clients, each on its own node")
-	return func() (*explore.System, error) { return Contention(*clients), nil }
+	return func() (*explore.System, error) { return lockmodel.Contention(*clients), nil }
 }

@@ -15,24 +15,24 @@ func planted() []evidence.Planted {
 		{
 			// The classic failure: a client looks at its lock and pauses, the lock
 			// passes on, and then comes its write.
-			Name: "there-is-no-guard", Property: NoLateWrite,
+			Name: "there-is-no-guard", Property: lockmodel.NoLateWrite,
 			Sound: model("MCWrite"),
 			Bug: evidence.Disguise{Out: func(_ machine.NodeID, in machine.Input, out *machine.Output) {
 				_, in = machine.Reading(in)
 				if r, ok := in.(machine.Receive); ok && len(out.Applies) == 0 {
-					if m, ok := r.Message.(Write); ok {
-						out.Apply(Written(m), 0)
+					if m, ok := r.Message.(lockmodel.Write); ok {
+						out.Apply(lockmodel.Written(m), 0)
 					}
 				}
 			}},
 		},
 		{
-			Name: "a-session-is-believed-in-from-the-answer-on", Property: OnlyTheHolderBelieves,
+			Name: "a-session-is-believed-in-from-the-answer-on", Property: lockmodel.OnlyTheHolderBelieves,
 			Sound: model("MCClocks"),
 			Bug: evidence.Disguise{In: func(_ machine.NodeID, in machine.Input) machine.Input {
 				now, inside := machine.Reading(in)
 				if r, ok := inside.(machine.Receive); ok {
-					if m, ok := r.Message.(Told); ok {
+					if m, ok := r.Message.(lockmodel.Told); ok {
 						m.At = lockmodel.Measured(&clocks, int(now/lockmodel.Unit)) // and not when the command was sent
 						inside = machine.Receive{From: r.From, Message: m}
 					}
@@ -44,9 +44,9 @@ func planted() []evidence.Planted {
 }
 
 // clocks has the ticks of all models.
-var clocks = Config{Length: 3}
+var clocks = lockmodel.Config{Length: 3}
 
 // model returns the builder of the named model.
 func model(name string) bounds.Build {
-	return bounds.Bind(System, Models[slices.IndexFunc(Models, func(m Model) bool { return m.Name == name })].Config)
+	return bounds.Bind(lockmodel.System, Models[slices.IndexFunc(Models, func(m Model) bool { return m.Name == name })].Config)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/internal/check/protocols/lockmodel"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/lock/locktest"
 	"github.com/tenet-go/tenet/machine"
@@ -14,7 +15,7 @@ import (
 
 func TestCodeRefinesSpec(t *testing.T) {
 	evidencetest.Refines(t, locktest.Evidence(),
-		locktest.ActionGet, locktest.ActionUse, locktest.ActionUnlock, locktest.ActionHandleTold, locktest.ActionHandleAsk, locktest.ActionHandleWrite, locktest.ActionRecover, "Tick")
+		lockmodel.ActionGet, lockmodel.ActionUse, lockmodel.ActionUnlock, lockmodel.ActionHandleTold, lockmodel.ActionHandleAsk, lockmodel.ActionHandleWrite, lockmodel.ActionRecover, "Tick")
 }
 
 func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, locktest.Evidence()) }
@@ -25,10 +26,10 @@ func TestRungs(t *testing.T) {
 }
 
 func TestBadConfigurations(t *testing.T) {
-	_, err := locktest.System(locktest.Config{Length: 2, Apart: 1})
+	_, err := lockmodel.System(lockmodel.Config{Length: 2, Apart: 1})
 	require.ErrorContains(t, err, "there are no clients")
 	require.ErrorContains(t, err, "clocks differ by 1 units, expected less than half a tick, which has 2")
-	_, err = locktest.System(locktest.Config{Gets: []int{1}, Using: []machine.NodeID{1, 2}, TTL: 1, Length: 3, Apart: 1, Until: 1})
+	_, err = lockmodel.System(lockmodel.Config{Gets: []int{1}, Using: []machine.NodeID{1, 2}, TTL: 1, Length: 3, Apart: 1, Until: 1})
 	require.ErrorContains(t, err, "Using: unknown node 2")
 }
 

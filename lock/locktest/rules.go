@@ -42,7 +42,7 @@ func bind(s *explore.System) *rules.Binding {
 }
 
 func project(n *explore.Node) rules.Fields {
-	if n.ID != ServiceNode {
+	if n.ID != lockmodel.ServiceNode {
 		return nil
 	}
 	last, held, s := lockmodel.ServiceOf(n)
@@ -62,7 +62,7 @@ func project(n *explore.Node) rules.Fields {
 // applications derives the rules of a step from how the holders and the guards
 // have changed. Clients follow no rules.
 func applications(s *explore.Step) (all []rules.Application) {
-	if s.Event.Node != ServiceNode || s.Event.Kind != explore.Deliver {
+	if s.Event.Node != lockmodel.ServiceNode || s.Event.Kind != explore.Deliver {
 		return nil
 	}
 	do := func(rule string, args ...any) { all = append(all, rules.Do(rule, args...)) }

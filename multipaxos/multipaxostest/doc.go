@@ -4,8 +4,7 @@
 //
 // The clients and simulations are those of package logtest.
 //
-// [Evidence] returns everything that tenet verify checks. [System] builds a
-// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Evidence] returns everything that tenet verify checks.
 // [Models] lists the configurations that are checked against the TLA+ models of
 // the same names in spec/multipaxos.
 package multipaxostest

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/internal/check/protocols/declare"
+	"github.com/tenet-go/tenet/internal/check/protocols/multipaxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -25,7 +26,7 @@ func Evidence() *evidence.Protocol {
 		Title:    "Multi-Paxos: a replicated log, with flexible quorums",
 		Codec:    multipaxos.Codec{},
 		Packages: []string{"multipaxos", "internal/pending"},
-		Drawn:    bounds.Bind(System, broad),
+		Drawn:    bounds.Bind(multipaxosmodel.System, broad),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "multipaxos", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{
@@ -46,10 +47,10 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, !m.Deep, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, multipaxosmodel.System, m.Config, !m.Deep, m.Deep))
 	}
 	for _, m := range reduced {
-		model := declare.Model(m.Name, System, m.Config, false, m.Deep)
+		model := declare.Model(m.Name, multipaxosmodel.System, m.Config, false, m.Deep)
 		model.CodeOnly, model.Reduced, model.Huge = true, true, m.Config.Crashes > 0
 		p.Models = append(p.Models, model)
 	}
@@ -64,14 +65,14 @@ func simulation(runs, deep int, flags ...string) evidence.Simulation {
 }
 
 // broad is a cluster with all features, for random schedules.
-var broad = Config{
+var broad = multipaxosmodel.Config{
 	Nodes: 3, MaxRound: 3, Heartbeats: true, LeaderTimeouts: true, QuorumTimeouts: true, Commands: 2, Attempts: 2, Reads: 1, MaxReadRounds: 2,
 	Snapshotting: ids(1, 2), MaxInflight: 2, MaxEntries: 2, Crashes: 1, Network: explore.Once,
 }
 
 // exploredFlags defines the flags of clusters that are searched.
 func exploredFlags(f *declare.Flags) bounds.Build {
-	c := &Config{MaxEntries: 1, MaxInflight: 2, MaxReadRounds: 1}
+	c := &multipaxosmodel.Config{MaxEntries: 1, MaxInflight: 2, MaxReadRounds: 1}
 	f.Size(&c.Nodes, "nodes", 3, 1, "number of nodes, with IDs from 1")
 	f.Quorums(&c.Phase1, &c.Phase2, &c.Nodes)
 	f.Uint64Var(&c.MaxRound, "max-round", 1, "highest round in which a ballot starts")
@@ -84,7 +85,7 @@ func exploredFlags(f *declare.Flags) bounds.Build {
 	f.Nodes(&c.Snapshotting, "snapshotting", nil, "nodes that take snapshots")
 	f.Crashes(&c.Crashes, &c.Crashing)
 	f.Network(&c.Network)
-	return func() (*explore.System, error) { return System(*c) }
+	return func() (*explore.System, error) { return multipaxosmodel.System(*c) }
 }
 
 // simulatedFlags defines the flags of clusters that are simulated.

@@ -3,11 +3,12 @@ package multipaxostest
 import (
 	"cmp"
 
+	"github.com/tenet-go/tenet/internal/check/protocols/logmodel"
+	"github.com/tenet-go/tenet/internal/check/protocols/multipaxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/rsm/replog"
-	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
 // Model is a configuration that is explored in code and, under the same name, in
@@ -15,17 +16,17 @@ import (
 type Model struct {
 	// Name is the module of the model in spec/multipaxos, without its extension.
 	Name   string
-	Config Config
+	Config multipaxosmodel.Config
 	// Deep means that it takes more than a few seconds.
 	Deep bool
 }
 
-func modelOf(name string, c Config) Model {
+func modelOf(name string, c multipaxosmodel.Config) Model {
 	c.Name, c.MaxEntries, c.MaxInflight, c.MaxReadRounds = name, cmp.Or(c.MaxEntries, 1), cmp.Or(c.MaxInflight, 2), cmp.Or(c.MaxReadRounds, 1)
 	return Model{Name: name, Config: c}
 }
 
-func deep(name string, c Config) Model {
+func deep(name string, c multipaxosmodel.Config) Model {
 	m := modelOf(name, c)
 	m.Deep = true
 	return m
@@ -75,124 +76,124 @@ type disks = map[machine.NodeID][]machine.Record
 // Two nodes with flexible quorums reach states that need three nodes with
 // majorities.
 var Models = []Model{
-	modelOf("MCCommand", Config{Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 1, Campaigning: ids(1), Commands: 1}),
-	modelOf("MCElection", Config{Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 1, LeaderTimeouts: true}),
-	modelOf("MCPipeline", Config{Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Heartbeats: true, Commands: 2}),
-	modelOf("MCGap", Config{
-		Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 2, Campaigning: ids(1), Disks: disks{2: voted(Ballot(1, 2), 2, 4)},
-		Reaches: []Situation{GapFilledSeen, NoOpSeen, MoreSeen},
+	modelOf("MCCommand", multipaxosmodel.Config{Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 1, Campaigning: ids(1), Commands: 1}),
+	modelOf("MCElection", multipaxosmodel.Config{Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 1, LeaderTimeouts: true}),
+	modelOf("MCPipeline", multipaxosmodel.Config{Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Heartbeats: true, Commands: 2}),
+	modelOf("MCGap", multipaxosmodel.Config{
+		Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 2, Campaigning: ids(1), Disks: disks{2: voted(multipaxosmodel.Ballot(1, 2), 2, 4)},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.GapFilledSeen, multipaxosmodel.NoOpSeen, multipaxosmodel.MoreSeen},
 	}),
-	modelOf("MCHighest", Config{
+	modelOf("MCHighest", multipaxosmodel.Config{
 		Nodes: 3, MaxRound: 3, Campaigning: ids(1, 3), Cut: [][2]machine.NodeID{{1, 2}, {2, 3}},
-		Disks: disks{1: voted(Ballot(1, 1), 1), 2: voted(Ballot(2, 2), 1), 3: {
-			multipaxos.Promised{Ballot: Ballot(2, 2)},
-			multipaxos.Voted{Votes: multipaxos.Votes{Ballot: Ballot(2, 2), First: 1, Entries: []multipaxos.Entry{Gone(Ballot(2, 2))}}, Chosen: 1},
+		Disks: disks{1: voted(multipaxosmodel.Ballot(1, 1), 1), 2: voted(multipaxosmodel.Ballot(2, 2), 1), 3: {
+			multipaxos.Promised{Ballot: multipaxosmodel.Ballot(2, 2)},
+			multipaxos.Voted{Votes: multipaxos.Votes{Ballot: multipaxosmodel.Ballot(2, 2), First: 1, Entries: []multipaxos.Entry{Gone(multipaxosmodel.Ballot(2, 2))}}, Chosen: 1},
 		}},
-		Committed: []logtest.Entry{{Data: Gone(Ballot(2, 2)).Data}}, Reaches: []Situation{OverwritingSeen},
+		Committed: []logmodel.Entry{{Data: Gone(multipaxosmodel.Ballot(2, 2)).Data}}, Reaches: []multipaxosmodel.Situation{multipaxosmodel.OverwritingSeen},
 	}),
-	modelOf("MCRead", Config{
-		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Reads: 1, Reaches: []Situation{ForwardedReadSeen},
+	modelOf("MCRead", multipaxosmodel.Config{
+		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Reads: 1, Reaches: []multipaxosmodel.Situation{multipaxosmodel.ForwardedReadSeen},
 	}),
-	modelOf("MCSnapshot", Config{
+	modelOf("MCSnapshot", multipaxosmodel.Config{
 		Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 2, Campaigning: ids(1), Crashes: 1, Crashing: ids(2),
-		Disks: disks{2: voted(Ballot(1, 2), 3), 1: {
-			multipaxos.Promised{Ballot: Ballot(1, 1)},
-			multipaxos.Install{Snapshot: machine.Blob{Index: 2, Handle: 1, Size: logtest.SnapshotBytes}},
+		Disks: disks{2: voted(multipaxosmodel.Ballot(1, 2), 3), 1: {
+			multipaxos.Promised{Ballot: multipaxosmodel.Ballot(1, 1)},
+			multipaxos.Install{Snapshot: machine.Blob{Index: 2, Handle: 1, Size: logmodel.SnapshotBytes}},
 		}},
-		Committed: []logtest.Entry{{Internal: true}, {Internal: true}}, Reaches: []Situation{InstalledSeen},
+		Committed: []logmodel.Entry{{Internal: true}, {Internal: true}}, Reaches: []multipaxosmodel.Situation{multipaxosmodel.InstalledSeen},
 	}),
-	modelOf("MCCompaction", Config{Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Commands: 1, Snapshotting: ids(1, 2)}),
-	modelOf("MCTransfer", Config{
-		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 2, Campaigning: ids(1), Transferring: ids(1), Reaches: []Situation{TwoLeadersSeen},
+	modelOf("MCCompaction", multipaxosmodel.Config{Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Commands: 1, Snapshotting: ids(1, 2)}),
+	modelOf("MCTransfer", multipaxosmodel.Config{
+		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 2, Campaigning: ids(1), Transferring: ids(1), Reaches: []multipaxosmodel.Situation{multipaxosmodel.TwoLeadersSeen},
 	}),
-	modelOf("MCSingle", Config{Nodes: 1, MaxRound: 3, Commands: 2, Sessions: []int{1, 1}, Reads: 1, Crashes: 1}),
-	modelOf("MCCrash", Config{Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Commands: 1, Crashes: 1, Crashing: ids(2)}),
-	modelOf("MCStepDown", Config{
-		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Commands: 1, QuorumTimeouts: true, Reaches: []Situation{SteppedDownSeen},
+	modelOf("MCSingle", multipaxosmodel.Config{Nodes: 1, MaxRound: 3, Commands: 2, Sessions: []int{1, 1}, Reads: 1, Crashes: 1}),
+	modelOf("MCCrash", multipaxosmodel.Config{Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Commands: 1, Crashes: 1, Crashing: ids(2)}),
+	modelOf("MCStepDown", multipaxosmodel.Config{
+		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Commands: 1, QuorumTimeouts: true, Reaches: []multipaxosmodel.Situation{multipaxosmodel.SteppedDownSeen},
 	}),
-	modelOf("MCRivals", Config{
+	modelOf("MCRivals", multipaxosmodel.Config{
 		Nodes: 3, MaxRound: 2, Campaigning: ids(1, 2), Cut: [][2]machine.NodeID{{1, 2}}, Reads: 1, Readers: ids(1),
-		Disks:   disks{1: voted(Ballot(1, 2)), 2: voted(Ballot(1, 2), 1), 3: voted(Ballot(1, 2))},
-		Reaches: []Situation{TwoLeadersSeen},
+		Disks:   disks{1: voted(multipaxosmodel.Ballot(1, 2)), 2: voted(multipaxosmodel.Ballot(1, 2), 1), 3: voted(multipaxosmodel.Ballot(1, 2))},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.TwoLeadersSeen},
 	}),
-	modelOf("MCReject", Config{
+	modelOf("MCReject", multipaxosmodel.Config{
 		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 2, Campaigning: ids(1), Commands: 1,
-		Disks: disks{2: {multipaxos.Promised{Ballot: Ballot(1, 2)}}}, Reaches: []Situation{NotAppliedSeen},
+		Disks: disks{2: {multipaxos.Promised{Ballot: multipaxosmodel.Ballot(1, 2)}}}, Reaches: []multipaxosmodel.Situation{multipaxosmodel.NotAppliedSeen},
 	}),
-	modelOf("MCReplace", Config{
+	modelOf("MCReplace", multipaxosmodel.Config{
 		Nodes: 2, Founders: 1, MaxRound: 2, Campaigning: ids(1), Changes: []multipaxos.Change{to(2)},
-		Reaches: []Situation{ChangedSeen, RemovedSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.ChangedSeen, multipaxosmodel.RemovedSeen},
 	}),
-	modelOf("MCStop", Config{
+	modelOf("MCStop", multipaxosmodel.Config{
 		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 3, Campaigning: ids(2),
-		Disks:     disks{1: votedFor(Ballot(1, 1), 1, without2), 2: votedFor(Ballot(1, 1), 0, without2, Gone(Ballot(1, 1)))},
-		Committed: []logtest.Entry{{Internal: true}}, Reaches: []Situation{StoppedSeen, RemovedSeen},
+		Disks:     disks{1: votedFor(multipaxosmodel.Ballot(1, 1), 1, without2), 2: votedFor(multipaxosmodel.Ballot(1, 1), 0, without2, Gone(multipaxosmodel.Ballot(1, 1)))},
+		Committed: []logmodel.Entry{{Internal: true}}, Reaches: []multipaxosmodel.Situation{multipaxosmodel.StoppedSeen, multipaxosmodel.RemovedSeen},
 	}),
-	modelOf("MCMissedChange", Config{
+	modelOf("MCMissedChange", multipaxosmodel.Config{
 		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 3, Campaigning: ids(2),
 		Disks: disks{
-			1: append(votedFor(Ballot(1, 1), 1, without2), multipaxos.Promised{Ballot: Ballot(2, 1), Chosen: 1},
-				multipaxos.Voted{Votes: multipaxos.Votes{Ballot: Ballot(2, 1), First: 2, Entries: []multipaxos.Entry{{}}}, Chosen: 2}),
-			2: votedFor(Ballot(1, 1), 0, without2),
+			1: append(votedFor(multipaxosmodel.Ballot(1, 1), 1, without2), multipaxos.Promised{Ballot: multipaxosmodel.Ballot(2, 1), Chosen: 1},
+				multipaxos.Voted{Votes: multipaxos.Votes{Ballot: multipaxosmodel.Ballot(2, 1), First: 2, Entries: []multipaxos.Entry{{}}}, Chosen: 2}),
+			2: votedFor(multipaxosmodel.Ballot(1, 1), 0, without2),
 		},
-		Committed: []logtest.Entry{{Internal: true}, {Internal: true}}, Reaches: []Situation{RemovedSeen},
+		Committed: []logmodel.Entry{{Internal: true}, {Internal: true}}, Reaches: []multipaxosmodel.Situation{multipaxosmodel.RemovedSeen},
 	}),
-	modelOf("MCRemove", Config{
+	modelOf("MCRemove", multipaxosmodel.Config{
 		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Changes: []multipaxos.Change{to(1)}, Snapshotting: ids(1),
-		Reaches: []Situation{ChangedSeen, RemovedSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.ChangedSeen, multipaxosmodel.RemovedSeen},
 	}),
-	modelOf("MCLease", Config{
+	modelOf("MCLease", multipaxosmodel.Config{
 		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Lease: 3, Drift: 2, ClocksApart: 1, MaxClock: 3, Campaigning: ids(1), Reads: 1, Readers: ids(1), MaxReadRounds: 2,
-		Reaches: []Situation{LeaseSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.LeaseSeen},
 	}),
-	deep("MCLeaseEnds", Config{
+	deep("MCLeaseEnds", multipaxosmodel.Config{
 		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 2, Lease: 3, Drift: 2, ClocksApart: 1, MaxClock: 6,
-		Reaches: []Situation{LeaseSeen, TwoLeadersSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.LeaseSeen, multipaxosmodel.TwoLeadersSeen},
 	}),
-	deep("MCLeaseTransfer", Config{
+	deep("MCLeaseTransfer", multipaxosmodel.Config{
 		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 2, Campaigning: ids(1), Transferring: ids(1), Heartbeats: true, MaxReadRounds: 2, Lease: 3, Drift: 2, ClocksApart: 1, MaxClock: 3,
-		Reaches: []Situation{LeaseSeen, TwoLeadersSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.LeaseSeen, multipaxosmodel.TwoLeadersSeen},
 	}),
-	deep("MCLeaseCrash", Config{
+	deep("MCLeaseCrash", multipaxosmodel.Config{
 		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Lease: 3, Drift: 2, ClocksApart: 1, MaxClock: 6, Crashes: 1, Crashing: ids(2),
-		Reaches: []Situation{LeaseSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.LeaseSeen},
 	}),
-	deep("MCLeaseChange", Config{
+	deep("MCLeaseChange", multipaxosmodel.Config{
 		Nodes: 2, Founders: 1, MaxRound: 2, Campaigning: ids(1), Changes: []multipaxos.Change{to(2)}, Reads: 1, Readers: ids(1), MaxReadRounds: 2, Lease: 3, Drift: 2, ClocksApart: 1, MaxClock: 3,
-		Reaches: []Situation{LeaseSeen, ChangedSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.LeaseSeen, multipaxosmodel.ChangedSeen},
 	}),
-	deep("MCLost", Config{
+	deep("MCLost", multipaxosmodel.Config{
 		Nodes: 3, Lost: ids(3), MaxRound: 2, Campaigning: ids(1),
-		Disks:     disks{1: voted(Ballot(1, 2)), 2: voted(Ballot(1, 2), 1)},
-		Committed: []logtest.Entry{{Data: Gone(Ballot(1, 2)).Data}}, Reaches: []Situation{SeatedSeen},
+		Disks:     disks{1: voted(multipaxosmodel.Ballot(1, 2)), 2: voted(multipaxosmodel.Ballot(1, 2), 1)},
+		Committed: []logmodel.Entry{{Data: Gone(multipaxosmodel.Ballot(1, 2)).Data}}, Reaches: []multipaxosmodel.Situation{multipaxosmodel.SeatedSeen},
 	}),
-	deep("MCHandOver", Config{
+	deep("MCHandOver", multipaxosmodel.Config{
 		Nodes: 2, Founders: 1, MaxRound: 3, Commands: 1, Changes: []multipaxos.Change{to(2)},
-		Reaches: []Situation{JoinerLeadsSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.JoinerLeadsSeen},
 	}),
-	deep("MCChangeCrash", Config{
+	deep("MCChangeCrash", multipaxosmodel.Config{
 		Nodes: 2, Founders: 1, MaxRound: 2, Campaigning: ids(1), Crashes: 1, Crashing: ids(1, 2), Changes: []multipaxos.Change{{Members: replog.Voters(1, 2), Phase2: 1}},
-		Reaches: []Situation{ChangedSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.ChangedSeen},
 	}),
-	deep("MCLearner", Config{
+	deep("MCLearner", multipaxosmodel.Config{
 		Nodes: 2, Founders: 1, MaxRound: 2, Campaigning: ids(1), Changes: []multipaxos.Change{{Members: []replog.Member{{ID: 1}, {ID: 2, Kind: replog.Learner}}}},
-		Reaches: []Situation{ChangedSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.ChangedSeen},
 	}),
-	deep("MCJoinSnapshot", Config{
+	deep("MCJoinSnapshot", multipaxosmodel.Config{
 		Nodes: 2, Founders: 1, MaxRound: 2, Campaigning: ids(1), Crashes: 1, Crashing: ids(2),
-		Disks: disks{1: append(voted(Ballot(1, 1)), multipaxos.Install{
-			Snapshot: machine.Blob{Index: 1, Handle: 1, Size: logtest.SnapshotBytes}, Roster: with2.Data,
+		Disks: disks{1: append(voted(multipaxosmodel.Ballot(1, 1)), multipaxos.Install{
+			Snapshot: machine.Blob{Index: 1, Handle: 1, Size: logmodel.SnapshotBytes}, Roster: with2.Data,
 		})},
-		Committed: []logtest.Entry{{Internal: true}}, Reaches: []Situation{InstalledSeen},
+		Committed: []logmodel.Entry{{Internal: true}}, Reaches: []multipaxosmodel.Situation{multipaxosmodel.InstalledSeen},
 	}),
-	deep("MCTwoChanges", Config{
+	deep("MCTwoChanges", multipaxosmodel.Config{
 		Nodes: 2, Founders: 1, MaxRound: 2, Campaigning: ids(1), Changes: []multipaxos.Change{to(1, 2), to(1)},
-		Reaches: []Situation{RemovedSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.RemovedSeen},
 	}),
-	deep("MCTakeOver", Config{
-		Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 2, Campaigning: ids(1), Transferring: ids(1), Commands: 1, Reaches: []Situation{TakenOverSeen},
+	deep("MCTakeOver", multipaxosmodel.Config{
+		Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 2, Campaigning: ids(1), Transferring: ids(1), Commands: 1, Reaches: []multipaxosmodel.Situation{multipaxosmodel.TakenOverSeen},
 	}),
-	deep("MCThree", Config{Nodes: 3, MaxRound: 1, Campaigning: ids(1), Commands: 1}),
-	deep("MCThreeElection", Config{Nodes: 3, MaxRound: 1, Campaigning: ids(1, 2), Reaches: []Situation{TwoLeadersSeen}}),
-	deep("MCTwoAttempts", Config{Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 1, LeaderTimeouts: true, Commands: 1, Attempts: 2}),
+	deep("MCThree", multipaxosmodel.Config{Nodes: 3, MaxRound: 1, Campaigning: ids(1), Commands: 1}),
+	deep("MCThreeElection", multipaxosmodel.Config{Nodes: 3, MaxRound: 1, Campaigning: ids(1, 2), Reaches: []multipaxosmodel.Situation{multipaxosmodel.TwoLeadersSeen}}),
+	deep("MCTwoAttempts", multipaxosmodel.Config{Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 1, LeaderTimeouts: true, Commands: 1, Attempts: 2}),
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/internal/check/protocols/multipaxosmodel"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
@@ -31,7 +32,7 @@ func TestRungs(t *testing.T) {
 }
 
 func TestLivenessWithACrash(t *testing.T) {
-	s, err := multipaxostest.System(multipaxostest.Config{Nodes: 1, MaxRound: 1, Crashes: 1, Liveness: true})
+	s, err := multipaxosmodel.System(multipaxosmodel.Config{Nodes: 1, MaxRound: 1, Crashes: 1, Liveness: true})
 	require.NoError(t, err)
 	found, err := exhaustive.Check(t.Context(), s, exhaustive.Options{})
 	require.NoError(t, err, "the properties must handle a node that is down")

@@ -41,7 +41,7 @@ type binding struct {
 }
 
 func bind(s *explore.System) *rules.Binding {
-	if g, ok := s.Ghost.(*Ghost); ok && slices.Contains(unreachableDisks, multipaxosmodel.ConfigOf(g).Name) {
+	if g, ok := s.Ghost.(*multipaxosmodel.Ghost); ok && slices.Contains(unreachableDisks, multipaxosmodel.ConfigOf(g).Name) {
 		return nil
 	}
 	b := &binding{lives: map[machine.NodeID]uint64{}}

@@ -27,7 +27,7 @@ func Evidence() *evidence.Protocol {
 		Title:    "Paxos: one decision with flexible quorums, and a register",
 		Packages: []string{"paxos", "paxos/register", "quorum"},
 		Codec:    register.Codec{},
-		Drawn:    bounds.Bind(System, Workload(3, 2, 3)),
+		Drawn:    bounds.Bind(paxosmodel.System, Workload(3, 2, 3)),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "paxos", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{
@@ -58,13 +58,13 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		model := declare.Model(m.Name, System, m.Config, !m.Deep, m.Deep)
+		model := declare.Model(m.Name, paxosmodel.System, m.Config, !m.Deep, m.Deep)
 		model.CodeOnly = m.CodeOnly
 		p.Models = append(p.Models, model)
 	}
 	for _, name := range slices.Sorted(maps.Keys(Registers)) {
 		deep := slices.Contains(deepRegisters, name)
-		p.Models = append(p.Models, declare.Model(name, Register, Registers[name], !deep, deep))
+		p.Models = append(p.Models, declare.Model(name, paxosmodel.Register, Registers[name], !deep, deep))
 	}
 	return p
 }
@@ -76,7 +76,7 @@ func moving(flags ...string) evidence.Simulation {
 
 // exploredFlags defines the flags of systems that are searched.
 func exploredFlags(f *declare.Flags) bounds.Build {
-	c := &Config{}
+	c := &paxosmodel.Config{}
 	f.Size(&c.Acceptors, "acceptors", 2, 1, "number of acceptors, with IDs from 1")
 	f.Range(&c.Proposers, "proposers", 2, 1, evidence.MostNodes, "number of proposers, each with one client; their IDs follow the acceptors'")
 	f.Cluster = func() []machine.NodeID { return bounds.Nodes(1, c.Acceptors+c.Proposers) }
@@ -91,7 +91,7 @@ func exploredFlags(f *declare.Flags) bounds.Build {
 	})
 	return func() (*explore.System, error) {
 		c.Clients = c.Proposers
-		return System(*c)
+		return paxosmodel.System(*c)
 	}
 }
 
@@ -101,24 +101,24 @@ func simulatedFlags(f *declare.Flags) bounds.Build {
 	proposers := f.Int("proposers", 3, 1, evidence.MostNodes, "number of proposers")
 	clients := f.Int("clients", 6, 1, 1_000, "number of clients, each with its own value")
 	register := f.Bool("register", false, "simulate a register that moves among five nodes, instead of a single decision")
-	deleters := f.Int("deleters", 0, 0, Moving().Nodes, "with --register, number of clients that delete the register")
+	deleters := f.Int("deleters", 0, 0, paxosmodel.Moving().Nodes, "with --register, number of clients that delete the register")
 	return func() (*explore.System, error) {
-		if c := Moving(); *register {
+		if c := paxosmodel.Moving(); *register {
 			f.Warn("has no effect with --register", "acceptors", "proposers", "clients")
 			c.Deleters = *deleters
-			return Register(c)
+			return paxosmodel.Register(c)
 		}
 		if *deleters != 0 {
 			return nil, fmt.Errorf("--deleters %d: add --register", *deleters)
 		}
-		return System(Workload(*acceptors, *proposers, *clients))
+		return paxosmodel.System(Workload(*acceptors, *proposers, *clients))
 	}
 }
 
 // Workload returns a configuration for simulations. Some acceptors lose their disk,
 // but not so many that the others are no quorum.
-func Workload(acceptors, proposers, clients int) Config {
-	return Config{
+func Workload(acceptors, proposers, clients int) paxosmodel.Config {
+	return paxosmodel.Config{
 		Acceptors: acceptors, Proposers: proposers, Clients: clients,
 		Losing: bounds.Nodes(1, (acceptors-1)/2), Crashes: 1, // in simulations, walk.Options limits the crashes
 	}

@@ -12,7 +12,7 @@ import (
 type Model struct {
 	// Name is the module of the model in spec/paxos, without its extension.
 	Name   string
-	Config Config
+	Config paxosmodel.Config
 	// Deep means that it takes more than a few seconds.
 	Deep bool
 	// CodeOnly means that it is too large for the specification.
@@ -23,22 +23,22 @@ type Model struct {
 // Two acceptors with flexible quorums reach, in few states, the cases that need
 // three with majorities.
 var Models = []Model{
-	model("MCOneBallot", Config{Acceptors: 3, Proposers: 1, Clients: 1, Rounds: 1}),
-	model("MCOnePromise", Config{Acceptors: 2, Phase1: 1, Phase2: 2, Proposers: 2, Clients: 2, Rounds: 1}),
-	model("MCOvertaking", Config{Acceptors: 1, Proposers: 2, Clients: 2, Rounds: 2}),
-	model("MCTwoProposers", Config{Acceptors: 2, Phase1: 2, Phase2: 1, Proposers: 2, Clients: 2, Rounds: 1, Crashes: 1}),
-	model("MCRestart", Config{Acceptors: 1, Proposers: 1, Clients: 2, Rounds: 2, Crashes: 1}),
-	model("MCLostDisk", Config{Acceptors: 2, Phase1: 2, Phase2: 1, Proposers: 2, Clients: 2, Rounds: 1, Losing: []machine.NodeID{1}}),
-	deep("MCMajority", false, Config{Acceptors: 3, Proposers: 2, Clients: 2, Rounds: 1}),
-	deep("MajorityLostDisk", true, Config{Acceptors: 3, Proposers: 2, Clients: 2, Rounds: 1, Losing: []machine.NodeID{1}}),
+	model("MCOneBallot", paxosmodel.Config{Acceptors: 3, Proposers: 1, Clients: 1, Rounds: 1}),
+	model("MCOnePromise", paxosmodel.Config{Acceptors: 2, Phase1: 1, Phase2: 2, Proposers: 2, Clients: 2, Rounds: 1}),
+	model("MCOvertaking", paxosmodel.Config{Acceptors: 1, Proposers: 2, Clients: 2, Rounds: 2}),
+	model("MCTwoProposers", paxosmodel.Config{Acceptors: 2, Phase1: 2, Phase2: 1, Proposers: 2, Clients: 2, Rounds: 1, Crashes: 1}),
+	model("MCRestart", paxosmodel.Config{Acceptors: 1, Proposers: 1, Clients: 2, Rounds: 2, Crashes: 1}),
+	model("MCLostDisk", paxosmodel.Config{Acceptors: 2, Phase1: 2, Phase2: 1, Proposers: 2, Clients: 2, Rounds: 1, Losing: []machine.NodeID{1}}),
+	deep("MCMajority", false, paxosmodel.Config{Acceptors: 3, Proposers: 2, Clients: 2, Rounds: 1}),
+	deep("MajorityLostDisk", true, paxosmodel.Config{Acceptors: 3, Proposers: 2, Clients: 2, Rounds: 1, Losing: []machine.NodeID{1}}),
 }
 
-func model(name string, c Config) Model {
+func model(name string, c paxosmodel.Config) Model {
 	c.Name = name
 	return Model{Name: name, Config: c}
 }
 
-func deep(name string, codeOnly bool, c Config) Model {
+func deep(name string, codeOnly bool, c paxosmodel.Config) Model {
 	m := model(name, c)
 	m.Deep, m.CodeOnly = true, codeOnly
 	return m
@@ -46,7 +46,7 @@ func deep(name string, codeOnly bool, c Config) Model {
 
 // Registers are the configurations of registers that are compared with
 // spec/paxos/Register.tla.
-var Registers = map[string]RegisterConfig{
+var Registers = map[string]paxosmodel.RegisterConfig{
 	"MCRegister":         {Nodes: 2, Phase1: 1, Phase2: 2, Changes: 1, Rounds: 2, OneByOne: true},
 	"MCRegisterOneVote":  {Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Rounds: 2},
 	"MCRegisterRestarts": {Nodes: 1, Phase1: 1, Phase2: 1, Changes: 2, Reads: 1, Rounds: 5, Crashes: 1},

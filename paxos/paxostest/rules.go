@@ -32,14 +32,14 @@ const simulatedRounds = 100
 
 // binding maps the nodes of one system to the rules.
 type binding struct {
-	*Config
+	*paxosmodel.Config
 	// last is above all ballots. An acceptor that has lost its disk never votes
 	// again, as if it had promised this ballot.
 	last uint64
 }
 
 func bind(s *explore.System) *rules.Binding {
-	g, ok := s.Ghost.(*Ghost)
+	g, ok := s.Ghost.(*paxosmodel.Ghost)
 	if !ok {
 		return nil
 	}
@@ -72,7 +72,7 @@ func (b binding) ballot(of paxos.Ballot) uint64 {
 // client returns the number of the client that has this value, or 0.
 func (b binding) client(v string) int {
 	for k := range b.Clients {
-		if Value(k) == v {
+		if paxosmodel.Value(k) == v {
 			return k + 1
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
-	"github.com/tenet-go/tenet/paxos/paxostest"
 	"github.com/tenet-go/tenet/paxos/register"
 )
 
@@ -17,7 +17,7 @@ import (
 // does not, and its message to node 1 with the value is still on its way.
 func deletedWhileNode3IsAway(t *testing.T) (*explore.System, *explore.World) {
 	t.Helper()
-	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1, Reads: 1, Deleters: 1}))
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1, Reads: 1, Deleters: 1}))
 	w, _ := s.Initial()
 	w, results := happen(t, s, w, `
 		ask change at 3
@@ -114,7 +114,7 @@ func TestScenarioP08_WhoHasForgottenDoesNotVote(t *testing.T) {
 // TestAClientThatWaitsIsToldWhatHasHappened: the write of node 2 has taken effect before
 // the register was deleted. Node 2 learns both at once.
 func TestAClientThatWaitsIsToldWhatHasHappened(t *testing.T) {
-	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1, Deleters: 1}))
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1, Deleters: 1}))
 	w, _ := s.Initial()
 	_, results := happen(t, s, w, `
 		ask change at 2
@@ -145,7 +145,7 @@ func TestAClientThatWaitsIsToldWhatHasHappened(t *testing.T) {
 // Package group waits for Durable before a Delete returns.
 func TestANodeIsDurableOnlyWhenItsWritesAreAcknowledged(t *testing.T) {
 	durable := func(w *explore.World) bool { return w.Nodes[0].Innermost().(*register.Node).Durable() }
-	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1}))
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1}))
 	w, _ := s.Initial()
 	require.True(t, durable(w))
 	w, _ = happen(t, s, w, `ask change at 1`)
@@ -157,7 +157,7 @@ func TestANodeIsDurableOnlyWhenItsWritesAreAcknowledged(t *testing.T) {
 // A quorum of phase 2 needs both nodes, and only node 1 knows that they have accepted the
 // deletion. Whatever its crash keeps, it must respond to a ballot of node 2.
 func TestANodeThatCrashesInADeletionStillResponds(t *testing.T) {
-	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 2, Phase1: 2, Phase2: 2, Reads: 1, Deleters: 1, Crashes: 1}))
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{Nodes: 2, Phase1: 2, Phase2: 2, Reads: 1, Deleters: 1, Crashes: 1}))
 	w, _ := s.Initial()
 	w, results := happen(t, s, w, `
 		ask delete at 1

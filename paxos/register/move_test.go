@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
-	"github.com/tenet-go/tenet/paxos/paxostest"
 	"github.com/tenet-go/tenet/paxos/register"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -32,7 +32,7 @@ var (
 // newStory returns a register that node 1 may move to145, and node 2 to235. Its value
 // is "k", which only nodes 2 and 3 have.
 func newStory(t *testing.T) *story {
-	s := must(paxostest.Register(paxostest.RegisterConfig{
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{
 		Nodes: 5, Spares: 2, Phase1: 2, Phase2: 2, Changes: 2, Reads: 3, Deleters: 5, Crashes: 1,
 		Moves: map[machine.NodeID][]quorum.System{1: {to145}, 2: {to235}},
 	}))

@@ -5,9 +5,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
-	"github.com/tenet-go/tenet/paxos/paxostest"
 	"github.com/tenet-go/tenet/paxos/register"
 )
 
@@ -15,7 +15,7 @@ import (
 // ballot 1.1, which node 1 forgets in a crash. So node 1 begins it again. That is right
 // only because nobody was asked to vote in it.
 func TestScenarioP06_ARegisterAsksForNoVotesBeforeItsBallotIsDurable(t *testing.T) {
-	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 2, Crashes: 1}))
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 2, Crashes: 1}))
 	w, _ := s.Initial()
 	w, results := happen(t, s, w, `
 		ask change at 1
@@ -39,7 +39,7 @@ func TestScenarioP06_ARegisterAsksForNoVotesBeforeItsBallotIsDurable(t *testing.
 // the votes of the first, so that it gets the value at once. When node 2 has changed the
 // register, that ballot is of no use any more.
 func TestANodeThatIsAloneNeedsOnePhase(t *testing.T) {
-	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 3}))
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 3}))
 	w, _ := s.Initial()
 	w, _ = happen(t, s, w, `
 		ask change at 1
@@ -92,7 +92,7 @@ func TestANodeThatIsAloneNeedsOnePhase(t *testing.T) {
 // between 1.1 and 2.1, which node 1 has begun already. Node 1 does not hear of 1.3, but of
 // the vote in it.
 func TestTheNextBallotFindsWhatOthersHaveWritten(t *testing.T) {
-	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 2}))
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 2}))
 	w, _ := s.Initial()
 	w, _ = happen(t, s, w, `
 		ask change at 1

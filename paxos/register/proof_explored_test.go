@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/paxostest"
@@ -28,9 +29,9 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 	all.Search(t, system, options)
 
 	// These have the Protocol that package group runs, and its default timers.
-	deleted := paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 3, Reads: 3, Deleters: 1, Late: []machine.NodeID{3}, Remembers: true}
+	deleted := paxosmodel.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 3, Reads: 3, Deleters: 1, Late: []machine.NodeID{3}, Remembers: true}
 	timing := must(register.New(quorum.System{}, 0)).Timeout
-	for _, c := range []paxostest.RegisterConfig{deleted, paxostest.Moving()} {
+	for _, c := range []paxosmodel.RegisterConfig{deleted, paxosmodel.Moving()} {
 		system, options := proved(c)
 		all.Simulate(t, system, options, walk.Options{Runs: 8, Events: 250, Timing: timing, Time: time.Minute})
 	}
@@ -38,7 +39,7 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 }
 
 func TestRunsRefuteOtherQuorums(t *testing.T) {
-	system, options := proved(paxostest.RegisterConfig{Nodes: 2, Phase1: 2, Phase2: 1, Reads: 1, Rounds: 1})
+	system, options := proved(paxosmodel.RegisterConfig{Nodes: 2, Phase1: 2, Phase2: 1, Reads: 1, Rounds: 1})
 	options.Constants["Phase2"] = "{<<2, 3>>}"
 	system.Monitor = must(prooftest.NewMonitor(options))
 	result, err := exhaustive.CheckMonitor(t.Context(), system, exhaustive.Options{})
@@ -46,8 +47,8 @@ func TestRunsRefuteOtherQuorums(t *testing.T) {
 	require.ErrorContains(t, result.Violation, "it is false that the set is a quorum of phase 2")
 }
 
-func proved(c paxostest.RegisterConfig) (*explore.System, prooftest.Options) {
-	system := must(paxostest.Register(c))
+func proved(c paxosmodel.RegisterConfig) (*explore.System, prooftest.Options) {
+	system := must(paxosmodel.Register(c))
 	systems := []quorum.System{must(quorum.Flexible(c.Phase1, c.Phase2, system.Nodes[:c.Nodes-c.Spares]...))}
 	for _, id := range slices.Sorted(maps.Keys(c.Moves)) {
 		systems = append(systems, c.Moves[id]...)

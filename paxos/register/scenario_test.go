@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
-	"github.com/tenet-go/tenet/paxos/paxostest"
 	"github.com/tenet-go/tenet/paxos/register"
 )
 
@@ -43,7 +43,7 @@ func happen(t *testing.T, s *explore.System, w *explore.World, names string) (*e
 // disk. A read at node 2 finds it there, and brings it to a quorum before it answers.
 // So the next read sees it too, without node 1.
 func TestScenarioP07_AReadProposesWhatItHasFound(t *testing.T) {
-	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1, Reads: 1, Crashes: 1}))
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1, Reads: 1, Crashes: 1}))
 	w, _ := s.Initial()
 	w, results := happen(t, s, w, `
 		ask change at 1
@@ -88,7 +88,7 @@ func TestScenarioP07_AReadProposesWhatItHasFound(t *testing.T) {
 // while no quorum has it, a ballot of nodes 1 and 3 would bring back the write of node
 // 1. So the client is told only when a quorum has voted.
 func TestAWriteIsLostWhenItCannotComeBack(t *testing.T) {
-	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1}))
+	s := must(paxosmodel.Register(paxosmodel.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1}))
 	w, _ := s.Initial()
 	w, _ = happen(t, s, w, `
 		ask change at 1

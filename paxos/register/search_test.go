@@ -9,8 +9,8 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/internal/sample"
-	"github.com/tenet-go/tenet/paxos/paxostest"
 	"github.com/tenet-go/tenet/paxos/register"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -18,7 +18,7 @@ import (
 // TestEveryWorld visits all worlds within bounds.
 func TestEveryWorld(t *testing.T) {
 	sample.Deep(t)
-	for name, c := range map[string]paxostest.RegisterConfig{
+	for name, c := range map[string]paxosmodel.RegisterConfig{
 		"one node, crashes":              {Nodes: 1, Phase1: 1, Phase2: 1, Changes: 2, Reads: 1, Rounds: 5, Crashes: 1},
 		"one vote is enough":             {Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Rounds: 2},
 		"one vote is enough, with reads": {Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Reads: 1, Rounds: 2},
@@ -27,7 +27,7 @@ func TestEveryWorld(t *testing.T) {
 		"deleted, with a crash":          {Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Deleters: 1, Rounds: 2, Crashes: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, err := exhaustive.Check(t.Context(), must(paxostest.Register(c)), exhaustive.Options{})
+			r, err := exhaustive.Check(t.Context(), must(paxosmodel.Register(c)), exhaustive.Options{})
 			require.NoError(t, err)
 			require.Nil(t, r.Violation, "%v", r.Violation)
 			require.True(t, r.Complete)
@@ -39,7 +39,7 @@ func TestEveryWorld(t *testing.T) {
 
 // TestUnderFaults simulates clusters. After the faults all clients are answered.
 func TestUnderFaults(t *testing.T) {
-	for name, c := range map[string]paxostest.RegisterConfig{
+	for name, c := range map[string]paxosmodel.RegisterConfig{
 		"three nodes":          {Nodes: 3, Phase1: 2, Phase2: 2, Changes: 5, Reads: 5},
 		"three nodes, deleted": {Nodes: 3, Phase1: 2, Phase2: 2, Changes: 5, Reads: 5, Deleters: 2},
 		"five nodes":           {Nodes: 5, Phase1: 4, Phase2: 2, Changes: 5, Reads: 5},
@@ -47,7 +47,7 @@ func TestUnderFaults(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p, err := register.New(must(quorum.Majority(1)), 0)
 			require.NoError(t, err)
-			totals, err := walk.Many(t.Context(), func() *explore.System { return must(paxostest.Register(c)) }, walk.Options{
+			totals, err := walk.Many(t.Context(), func() *explore.System { return must(paxosmodel.Register(c)) }, walk.Options{
 				Seed: 1, Runs: sample.Of(60), Events: 800, Timing: p.Timeout, Time: 10 * time.Minute, Bound: 10 * time.Minute,
 			})
 			require.NoError(t, err)

@@ -14,7 +14,7 @@ import (
 )
 
 func TestConfigurationErrors(t *testing.T) {
-	for want, c := range map[string]Config{
+	for want, c := range map[string]raftmodel.Config{
 		"rafttest: x: there are no nodes":            {Name: "x"},
 		"rafttest: raft: Commands is -1":             {Nodes: 1, Commands: -1},
 		"there are 10 commands, expected less":       {Nodes: 1, Commands: 10},
@@ -24,7 +24,7 @@ func TestConfigurationErrors(t *testing.T) {
 		"Disks: unknown node 4":                      {Nodes: 3, Disks: disks{4: nil}},
 		"the disk of node 2: raft: storage: entries": {Nodes: 3, Disks: disks{2: {raft.Append{PrevIndex: 1}}}},
 	} {
-		_, err := System(c)
+		_, err := raftmodel.System(c)
 		require.ErrorContains(t, err, want)
 	}
 	_, err := Workload{}.System()
@@ -34,13 +34,13 @@ func TestConfigurationErrors(t *testing.T) {
 // TestOnlySpecifiedSystemsHaveAnAbstraction: the refinement map would be wrong
 // for other systems.
 func TestOnlySpecifiedSystemsHaveAnAbstraction(t *testing.T) {
-	require.NotNil(t, built(t, Config{Nodes: 1}).Abstraction)
-	require.Nil(t, built(t, Config{Nodes: 1, Network: explore.Once}).Abstraction)
+	require.NotNil(t, built(t, raftmodel.Config{Nodes: 1}).Abstraction)
+	require.Nil(t, built(t, raftmodel.Config{Nodes: 1, Network: explore.Once}).Abstraction)
 }
 
 func TestConfigSaysWhatItIs(t *testing.T) {
-	require.Equal(t, "1 node, terms to 0, no crashes, unreliable network", Config{Nodes: 1}.String())
-	text := Config{
+	require.Equal(t, "1 node, terms to 0, no crashes, unreliable network", raftmodel.Config{Nodes: 1}.String())
+	text := raftmodel.Config{
 		Nodes: 3, MaxTerm: 2, Campaigning: ids(1), PreVote: ids(1, 2), CheckQuorum: all, Heartbeats: true, LeaderTimeouts: true,
 		Commands: 2, Attempts: 3, Reads: 1, Readers: ids(2), Snapshotting: ids(3), Disks: lagging(), Crashes: 2, Crashing: ids(3),
 	}.String()
@@ -50,12 +50,12 @@ func TestConfigSaysWhatItIs(t *testing.T) {
 	} {
 		require.Contains(t, text, part)
 	}
-	require.Contains(t, Config{Nodes: 1, Crashes: 1}.String(), "1 crash of any node")
+	require.Contains(t, raftmodel.Config{Nodes: 1, Crashes: 1}.String(), "1 crash of any node")
 }
 
 // TestGuards: events beyond the bounds do not happen.
 func TestGuards(t *testing.T) {
-	c := Config{Nodes: 2, MaxTerm: 1, Campaigning: ids(1), Reads: 2, Readers: ids(1)}
+	c := raftmodel.Config{Nodes: 2, MaxTerm: 1, Campaigning: ids(1), Reads: 2, Readers: ids(1)}
 	s := built(t, c)
 	w, _ := s.Initial()
 	names := func() []string {
@@ -80,13 +80,13 @@ func TestGuards(t *testing.T) {
 // TestDisks: nodes begin with the records on their disks. Changes to the
 // storage of one world do not affect the next one.
 func TestDisks(t *testing.T) {
-	s := built(t, Config{Nodes: 3, Disks: lagging(), Committed: []raft.Entry{NoOpEntry(1), NoOpEntry(2)}})
+	s := built(t, raftmodel.Config{Nodes: 3, Disks: lagging(), Committed: []raft.Entry{raftmodel.NoOpEntry(1), raftmodel.NoOpEntry(2)}})
 	for range 2 {
 		w, _ := s.Initial()
 		first := raftmodel.NodeOf(w.Nodes[0])
 		require.EqualValues(t, 2, first.Commit(), "of the snapshot")
-		require.EqualValues(t, 2, w.Ghost.(*Ghost).Applied[0])
-		require.EqualValues(t, 2, w.Ghost.(*Ghost).Committed.Len())
+		require.EqualValues(t, 2, w.Ghost.(*raftmodel.Ghost).Applied[0])
+		require.EqualValues(t, 2, w.Ghost.(*raftmodel.Ghost).Committed.Len())
 		storage := raftmodel.StorageOf(w.Nodes[0])
 		require.NoError(t, storage.Add(raft.HardState{Term: 9, VotedFor: machine.NodeID(1)}))
 	}

@@ -4,8 +4,7 @@
 // [Workload] describes a cluster for simulations. [Large] lists larger
 // configurations that have no TLA+ model.
 //
-// [Evidence] returns everything that tenet verify checks. [System] builds a
-// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Evidence] returns everything that tenet verify checks.
 // [Models] lists the configurations that are checked against the TLA+ models of
 // the same names in spec/raft.
 package rafttest

@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/internal/check/protocols/declare"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated/processes"
 	"github.com/tenet-go/tenet/spec"
@@ -19,7 +20,7 @@ func Evidence() *evidence.Protocol {
 		Title:    "Raft: elections, replication, reads, snapshots, membership changes and leases",
 		Packages: []string{"raft", "raft/quorum", "raft/progress", "internal/pending"},
 		Codec:    raft.Codec{},
-		Drawn:    bounds.Bind(System, broad),
+		Drawn:    bounds.Bind(raftmodel.System, broad),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "raft", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{
@@ -60,7 +61,7 @@ func Evidence() *evidence.Protocol {
 }
 
 func evidenceOf(m Model, codeOnly bool) evidence.Model {
-	model := declare.Model(m.Name, System, m.Config, slices.Contains(quickModels, m.Name), m.Deep)
+	model := declare.Model(m.Name, raftmodel.System, m.Config, slices.Contains(quickModels, m.Name), m.Deep)
 	model.CodeOnly = codeOnly
 	return model
 }
@@ -86,7 +87,7 @@ var quickModels = []string{
 }
 
 // broad is a cluster with all features, for random schedules.
-var broad = Config{
-	Nodes: 3, MaxTerm: 4, PreVote: First(2), CheckQuorum: First(3), Heartbeats: true, LeaderTimeouts: true,
-	Commands: 3, Attempts: 2, Reads: 2, MaxRounds: 4, Snapshotting: First(3), MaxInflight: 2, MaxEntries: 2, Crashes: 2,
+var broad = raftmodel.Config{
+	Nodes: 3, MaxTerm: 4, PreVote: raftmodel.First(2), CheckQuorum: raftmodel.First(3), Heartbeats: true, LeaderTimeouts: true,
+	Commands: 3, Attempts: 2, Reads: 2, MaxRounds: 4, Snapshotting: raftmodel.First(3), MaxInflight: 2, MaxEntries: 2, Crashes: 2,
 }

@@ -7,12 +7,13 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/internal/check/protocols/declare"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
 // exploredFlags defines the flags of clusters that are searched.
 func exploredFlags(f *declare.Flags) bounds.Build {
-	c := &Config{MaxEntries: 1, MaxInflight: 2, MaxRounds: 1}
+	c := &raftmodel.Config{MaxEntries: 1, MaxInflight: 2, MaxRounds: 1}
 	f.Size(&c.Nodes, "nodes", 3, 1, "number of nodes, with IDs from 1")
 	f.Uint64Var((*uint64)(&c.MaxTerm), "max-term", 1, "highest term in which an election starts")
 	f.Nodes(&c.PreVote, "pre-vote", nil, "nodes that use pre-vote")
@@ -27,7 +28,7 @@ func exploredFlags(f *declare.Flags) bounds.Build {
 	f.Nodes(&c.Snapshotting, "snapshotting", nil, "nodes that take snapshots")
 	f.Crashes(&c.Crashes, &c.Crashing)
 	f.Network(&c.Network)
-	return func() (*explore.System, error) { return System(*c) }
+	return func() (*explore.System, error) { return raftmodel.System(*c) }
 }
 
 // fastestClock is how many times as fast as another one a simulated clock can run.

@@ -16,8 +16,10 @@ import (
 // TestSteppingDownIsNoCrash: a leader that has crashed is a follower in its
 // term, too, but has not stepped down.
 func TestSteppingDownIsNoCrash(t *testing.T) {
-	s := built(t, Config{Nodes: 2, MaxTerm: 1, Campaigning: ids(1), CheckQuorum: ids(1), Crashes: 1, Crashing: ids(1)})
-	stepped := func(w *explore.World) bool { return raftmodel.Situations[SteppedDownSeen](&raftmodel.World{World: w}) }
+	s := built(t, raftmodel.Config{Nodes: 2, MaxTerm: 1, Campaigning: ids(1), CheckQuorum: ids(1), Crashes: 1, Crashing: ids(1)})
+	stepped := func(w *explore.World) bool {
+		return raftmodel.Situations[raftmodel.SteppedDownSeen](&raftmodel.World{World: w})
+	}
 	w, _ := s.Initial()
 	heard := func(e explore.Event) bool { return e.Kind == explore.Deliver }
 	w = do(t, s, do(t, s, w, "fire election timer at 1"), "persist 1")

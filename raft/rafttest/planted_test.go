@@ -19,6 +19,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
 // TestPropertiesFindPlantedBugs: each property is violated by a bug that was
@@ -26,12 +27,12 @@ import (
 // overwrite its log: see TestLeaderAppendOnlyFails.
 func TestPropertiesFindPlantedBugs(t *testing.T) {
 	sample.Deep(t) // tenet verify finds them too
-	evidencetest.Planted(t, Evidence(), "testdata/planted", LeaderAppendOnly)
+	evidencetest.Planted(t, Evidence(), "testdata/planted", raftmodel.LeaderAppendOnly)
 }
 
-func built(t *testing.T, c Config) *explore.System {
+func built(t *testing.T, c raftmodel.Config) *explore.System {
 	t.Helper()
-	s, err := System(c)
+	s, err := raftmodel.System(c)
 	require.NoError(t, err)
 	return s
 }
@@ -39,7 +40,7 @@ func built(t *testing.T, c Config) *explore.System {
 // TestLeaderAppendOnlyFails: the property is violated by an artificial step,
 // from a later state of a leader to an earlier one.
 func TestLeaderAppendOnlyFails(t *testing.T) {
-	s := built(t, Config{Nodes: 1, MaxTerm: 1, Commands: 2})
+	s := built(t, raftmodel.Config{Nodes: 1, MaxTerm: 1, Commands: 2})
 	w, _ := s.Initial()
 	var leaders []*explore.Node
 	for _, name := range []string{"fire election timer at 1", "persist 1", `ask propose "1" at 1, request 1`, `ask propose "2" at 1, request 2`} {
@@ -49,9 +50,9 @@ func TestLeaderAppendOnlyFails(t *testing.T) {
 		}
 	}
 	require.Len(t, leaders, 3)
-	forth, _ := raftmodel.HistoryAfter(&w.Ghost.(*Ghost).History, &explore.Step{Before: leaders[0], After: leaders[2]})
+	forth, _ := raftmodel.HistoryAfter(&w.Ghost.(*raftmodel.Ghost).History, &explore.Step{Before: leaders[0], After: leaders[2]})
 	require.Empty(t, forth.Rewritten)
-	back, changed := raftmodel.HistoryAfter(&w.Ghost.(*Ghost).History, &explore.Step{Before: leaders[2], After: leaders[1]})
+	back, changed := raftmodel.HistoryAfter(&w.Ghost.(*raftmodel.Ghost).History, &explore.Step{Before: leaders[2], After: leaders[1]})
 	require.True(t, changed)
 	require.ErrorContains(t, props.Failure(back.Rewritten), `node 1 leads term 1 and had 1:"2" at 3, which is gone`)
 }
@@ -77,18 +78,18 @@ func TestWalkFindsBugs(t *testing.T) {
 		bug      evidence.Disguise
 		property string
 	}{
-		"entries are acknowledged before they are durable": {evidence.Hasty[raft.AppendResponse](), CommittedIsDurable},
-		"votes are sent before they are durable":           {evidence.Hasty[raft.VoteResponse](), VoteIsDurable},
+		"entries are acknowledged before they are durable": {evidence.Hasty[raft.AppendResponse](), raftmodel.CommittedIsDurable},
+		"votes are sent before they are durable":           {evidence.Hasty[raft.VoteResponse](), raftmodel.VoteIsDurable},
 		"reads miss committed writes": {
-			evidence.OnReply(func(raft.ReadAt) machine.Result { return raft.ReadAt{} }), Linearizability,
+			evidence.OnReply(func(raft.ReadAt) machine.Result { return raft.ReadAt{} }), logtest.Linearizability,
 		},
 		"accepted commands are reported as refused": {onOutput(func(in machine.Input, out *machine.Output) {
 			if r, ok := in.(machine.Request); ok && out.Action == raft.ActionPropose && isCommand(r.Op.(raft.Propose).Data) {
 				out.Reply(r.ID, raft.NotApplied{}, 0)
 			}
-		}), Linearizability},
+		}), logtest.Linearizability},
 		"election timers are not started": {
-			evidence.WithoutTimers(func(t machine.Timer) bool { return t == raft.ElectionTimer }), SomebodyLeads,
+			evidence.WithoutTimers(func(t machine.Timer) bool { return t == raft.ElectionTimer }), raftmodel.SomebodyLeads,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/rafttest"
@@ -35,9 +36,9 @@ func BenchmarkRefinement(b *testing.B) {
 	evidencetest.Speed(b, rafttest.Evidence(), "MCElection", "MCHeartbeats", "MCSnapshot")
 }
 
-func system(t *testing.T, c rafttest.Config) *explore.System {
+func system(t *testing.T, c raftmodel.Config) *explore.System {
 	t.Helper()
-	s, err := rafttest.System(c)
+	s, err := raftmodel.System(c)
 	require.NoError(t, err)
 	return s
 }

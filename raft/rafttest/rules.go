@@ -45,7 +45,7 @@ func binder(joint bool) func(*explore.System) *rules.Binding {
 	return func(s *explore.System) *rules.Binding {
 		initial, _ := s.Initial()
 		first := raftmodel.OfKind(raftmodel.NodeOf(initial.Nodes[0]).Membership().Members, replog.Voter, replog.Witness)
-		ghost, _ := s.Ghost.(*Ghost)
+		ghost, _ := s.Ghost.(*raftmodel.Ghost)
 		changes := len(first) < len(s.Nodes) || ghost != nil && raftmodel.OffersChanges(ghost)
 		start, reachable := prehistory(&raftmodel.World{World: initial}, joint)
 		if changes != joint || s.Clocks.Unit > 0 || slices.ContainsFunc(initial.Nodes, raftmodel.IsLosing) || !reachable {

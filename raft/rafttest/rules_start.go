@@ -38,7 +38,7 @@ func prehistory(w *raftmodel.World, joint bool) ([]rules.Application, bool) {
 		return i, term
 	}
 	for t := raft.Term(1); t <= lastTerm; t++ {
-		present := slices.DeleteFunc(First(len(logs)), func(id machine.NodeID) bool { return raftmodel.StorageOf(w.Nodes[id-1]).Term() < t })
+		present := slices.DeleteFunc(raftmodel.First(len(logs)), func(id machine.NodeID) bool { return raftmodel.StorageOf(w.Nodes[id-1]).Term() < t })
 		leader, last := raft.None, raft.Index(0)
 		for _, id := range present {
 			if i, term := end(id, t); term == t && i > last {

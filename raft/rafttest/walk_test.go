@@ -13,6 +13,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/internal/selftest/audittest"
 	"github.com/tenet-go/tenet/raft/rafttest"
@@ -62,8 +63,8 @@ func TestWalk(t *testing.T) {
 	requireNoViolation(t, totals)
 	t.Logf("%d operations, %d with a result; their histories are linearizable", operations.Asked, operations.Answered)
 	require.NotContains(t, totals.Unreached(), "an operation is answered")
-	require.NotContains(t, totals.Unreached(), string(rafttest.RepeatedSeen))
-	require.NotContains(t, totals.Unreached(), string(rafttest.TooMuchSeen))
+	require.NotContains(t, totals.Unreached(), logtest.RepeatedSeen)
+	require.NotContains(t, totals.Unreached(), string(raftmodel.TooMuchSeen))
 	require.Positive(t, totals.Faults.Total())
 	require.Greater(t, operations.Answered, *walkRuns)
 }
@@ -75,17 +76,17 @@ func TestWalkWithFeatures(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		with    func(w *rafttest.Workload, o *walk.Options)
-		reaches rafttest.Situation
+		reaches raftmodel.Situation
 	}{
-		{"members", func(w *rafttest.Workload, _ *walk.Options) { w.Nodes, w.Spare = 7, 4 }, rafttest.RelianceSeen},
-		{"repair", func(w *rafttest.Workload, _ *walk.Options) { w.Nodes, w.Losing = 5, rafttest.First(2) }, rafttest.RepairedSeen},
+		{"members", func(w *rafttest.Workload, _ *walk.Options) { w.Nodes, w.Spare = 7, 4 }, raftmodel.RelianceSeen},
+		{"repair", func(w *rafttest.Workload, _ *walk.Options) { w.Nodes, w.Losing = 5, raftmodel.First(2) }, raftmodel.RepairedSeen},
 		{"quiet", func(w *rafttest.Workload, o *walk.Options) {
 			w.Nodes, w.Spare, w.Clients, w.Raft.Quiet, o.AskEvery = 4, 1, 2, true, 300*time.Millisecond
-		}, rafttest.QuietSeen},
+		}, raftmodel.QuietSeen},
 		{"leases that outlast elections", func(w *rafttest.Workload, o *walk.Options) {
 			w.Lease, w.Drift, w.Raft.CheckQuorum, o.AskEvery = 800*time.Millisecond, 2*logtest.ClockUnit, false, 10*time.Millisecond
 			o.Faults = slices.DeleteFunc(walk.AllFaults(), func(f walk.Fault) bool { return f == walk.ClockDrift })
-		}, rafttest.OldLeaseSeen},
+		}, raftmodel.OldLeaseSeen},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w, o := rafttest.DefaultWorkload(3), walkOptions()

@@ -68,7 +68,7 @@ func (w Workload) System() (*explore.System, error) {
 		return nil, fmt.Errorf("rafttest: nodes %v lose their storage, expected less than half of the nodes 1 to %d, and no spare ones", w.Losing, w.Nodes)
 	}
 	c := w.Raft
-	c.Voters = First(w.Nodes - w.Spare)
+	c.Voters = raftmodel.First(w.Nodes - w.Spare)
 	protocol := func(_ machine.NodeID, join uint64) (replog.Protocol, error) {
 		c := c
 		c.Join = join
@@ -96,25 +96,25 @@ func (w Workload) System() (*explore.System, error) {
 		}
 	}
 	settled := props.Eventually(ProposalsAreSettled, proposalsAreSettled)
-	s.Properties = slices.Concat(Safety(c.Voters), w.reachability(), []explore.Property{settled}, s.Properties)
+	s.Properties = slices.Concat(raftmodel.Safety(c.Voters), w.reachability(), []explore.Property{settled}, s.Properties)
 	return s, nil
 }
 
 // reachability returns the situations that simulations should reach.
 func (w *Workload) reachability() (all []explore.Property) {
-	add := func(when bool, wanted ...Situation) {
+	add := func(when bool, wanted ...raftmodel.Situation) {
 		for _, s := range wanted {
 			if when {
 				all = append(all, props.GoalOf(string(s), raftmodel.Situations[s]))
 			}
 		}
 	}
-	add(true, TwoLeadersSeen, SteppedDownSeen, ConflictSeen, OverwritingSeen, SendingSnapshotSeen, HalfSnapshotSeen, InstalledSeen, PipelineSeen, TooMuchSeen)
-	add(w.Spare > 0, RelianceSeen)
-	add(w.Lease > 0, LeaseSeen)
-	add(w.Lease > electionTimeout, OldLeaseSeen)
-	add(w.Raft.Quiet, QuietSeen)
-	add(len(w.Losing) > 0, RepairedSeen)
+	add(true, raftmodel.TwoLeadersSeen, raftmodel.SteppedDownSeen, raftmodel.ConflictSeen, raftmodel.OverwritingSeen, raftmodel.SendingSnapshotSeen, raftmodel.HalfSnapshotSeen, raftmodel.InstalledSeen, raftmodel.PipelineSeen, raftmodel.TooMuchSeen)
+	add(w.Spare > 0, raftmodel.RelianceSeen)
+	add(w.Lease > 0, raftmodel.LeaseSeen)
+	add(w.Lease > electionTimeout, raftmodel.OldLeaseSeen)
+	add(w.Raft.Quiet, raftmodel.QuietSeen)
+	add(len(w.Losing) > 0, raftmodel.RepairedSeen)
 	return all
 }
 
@@ -144,7 +144,7 @@ const electionTimeout = 200 * time.Millisecond
 // simulations: the protocol's own, with an election timeout of 200 ms.
 func Timing(timer machine.Timer) (least, most time.Duration) { return timed.Timeout(timer) }
 
-var timed = bounds.Must(raft.New(raft.Config{Voters: First(1), ElectionTimeout: electionTimeout}))
+var timed = bounds.Must(raft.New(raft.Config{Voters: raftmodel.First(1), ElectionTimeout: electionTimeout}))
 
 // AskEvery is the mean time between requests in simulations of a Workload.
 const AskEvery = 2 * time.Millisecond

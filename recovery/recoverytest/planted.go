@@ -2,6 +2,7 @@ package recoverytest
 
 import (
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/check/protocols/logmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -20,14 +21,14 @@ func planted() []evidence.Planted {
 			m.Entries = []string{"9"}[:len(m.Entries)]
 			return m
 		})),
-		bug("a-logged-command-is-reported-as-refused", logtest.AnswersAreTrue, evidence.Disguise{
+		bug("a-logged-command-is-reported-as-refused", logmodel.AnswersAreTrue, evidence.Disguise{
 			Out: func(_ machine.NodeID, _ machine.Input, out *machine.Output) {
 				if out.Action == "Flush" && len(out.Records) > 0 {
 					out.Reply(1, vr.Result{Outcome: replog.Nothing}, 0)
 				}
 			},
 		}),
-		bug("a-backup-reads-at-its-own-commit", logtest.ReadSafety, evidence.OnReceive(func(m vr.Confirm) vr.Confirm {
+		bug("a-backup-reads-at-its-own-commit", logmodel.ReadSafety, evidence.OnReceive(func(m vr.Confirm) vr.Confirm {
 			m.Commit = 0
 			return m
 		})),

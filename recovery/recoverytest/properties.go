@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/logmodel"
 	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
@@ -32,17 +33,17 @@ func (c Config) properties() []explore.Property {
 		all = append(all, props.Goal(name, func(w *explore.World) bool { return seen(w.Ghost.(*ghost)) }))
 	}
 	always(logtest.LogOrder, func(g *ghost, _ *explore.World) error { return props.Failure(g.order.Wrong) })
-	always(logtest.AnswersAreTrue, func(g *ghost, _ *explore.World) error {
+	always(logmodel.AnswersAreTrue, func(g *ghost, _ *explore.World) error {
 		return g.asked.AreTrue(func(data string) int {
 			return len(slices.DeleteFunc(g.committed(), func(e string) bool { return e != data }))
 		})
 	})
-	always(logtest.ReadSafety, func(g *ghost, _ *explore.World) error { return g.asked.AreFresh(g.order.Len()) })
+	always(logmodel.ReadSafety, func(g *ghost, _ *explore.World) error { return g.asked.AreFresh(g.order.Len()) })
 	always(CommittedSurvives, func(g *ghost, w *explore.World) error { return committedSurvives(w, &g.order) })
 	always(ViewIsDurable, func(_ *ghost, w *explore.World) error { return viewIsDurable(w) })
 	reachable("an entry is committed", func(g *ghost) bool { return g.order.Log.Len() > len(c.Committed) })
 	if c.Commands > 0 {
-		reachable("a command is answered", func(g *ghost) bool { return g.asked.Told(logtest.ToldApplied) })
+		reachable("a command is answered", func(g *ghost) bool { return g.asked.Told(logmodel.ToldApplied) })
 	}
 	if c.Reads > 0 {
 		reachable("the last read is answered", func(g *ghost) bool { return len(g.asked.Reads[c.Reads-1].Answers) > 0 })
@@ -52,7 +53,7 @@ func (c Config) properties() []explore.Property {
 
 func storageOf(n *explore.Node) *vr.Storage { return n.Durable.(*vr.Storage) }
 
-func committedSurvives(w *explore.World, committed *logtest.Order) error {
+func committedSurvives(w *explore.World, committed *logmodel.Order) error {
 	for _, n := range w.Nodes {
 		s, voters := storageOf(n).Stamp(), 0
 		for _, other := range w.Nodes {

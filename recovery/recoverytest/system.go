@@ -9,9 +9,9 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/logmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery/vr"
-	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
 type ids = []machine.NodeID
@@ -134,17 +134,17 @@ func (c Config) String() string {
 // ghost is the log as applications know it, the clients, and an operator who takes the
 // place of failure detection.
 type ghost struct {
-	order    logtest.Order
-	asked    logtest.Asked
+	order    logmodel.Order
+	asked    logmodel.Asked
 	operator []explore.Offer
 }
 
 func (c Config) ghost(log *vr.Protocol) *ghost {
-	g := &ghost{order: logtest.NewOrder(c.Nodes), asked: logtest.NewAsked(&logtest.Script{
+	g := &ghost{order: logmodel.NewOrder(c.Nodes), asked: logmodel.NewAsked(&logmodel.Script{
 		Log: log, Nodes: c.Nodes, Commands: c.Commands, Attempts: 1, Reads: c.Reads, Readers: c.Readers, Snapshotting: c.Snapshotting,
 	})}
 	for _, data := range c.Committed {
-		g.order.Log = g.order.Log.With(logtest.Entry{Data: data})
+		g.order.Log = g.order.Log.With(logmodel.Entry{Data: data})
 	}
 	offer := func(id machine.NodeID, op machine.Op) {
 		g.operator = append(g.operator, explore.Offer{Node: id, Request: machine.Request{ID: operatorID, Op: op}})

@@ -232,7 +232,6 @@ func (r *revived) diverge(commands int) {
 		errs = append(errs, n.Err())
 	}
 	require.ErrorIs(r.t, errors.Join(errs...), host.ErrLogsDiffer)
-	require.ErrorIs(r.t, errors.Join(errs...), host.ErrDiverged, "the earlier name")
 	require.Equal(r.t, r.total, r.apps[r.leader].value, "it has applied nothing of the other history")
 }
 

@@ -6,17 +6,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
-	"github.com/tenet-go/tenet/twopc/twopctest"
 )
 
 // Both protocols get the same schedule: two participants vote yes, and the
 // coordinator dies for ever before it has heard of a vote.
 func TestScenarioT01_TwoPhaseCommitBlocksAndPaxosCommitDoesNot(t *testing.T) {
 	t.Run("two-phase commit", func(t *testing.T) {
-		system, err := twopctest.System(twopctest.Config{Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}, Crashes: 1})
+		system, err := twopcmodel.System(twopcmodel.Config{Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}, Crashes: 1})
 		s := tell(t, system, err)
 		s.do("persist 0", "ask begin", "ask enlist .* at 1", "ask enlist .* at 2", "ask commit")
 		s.settle("deliver vote")

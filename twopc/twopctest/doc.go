@@ -2,8 +2,7 @@
 // commit, for protocol authors; applications use
 // [github.com/tenet-go/tenet/twopc].
 //
-// [Evidence] returns everything that tenet verify checks. [System] builds a
-// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Evidence] returns everything that tenet verify checks.
 // [Models] lists the configurations that are checked against the TLA+ models of
 // the same names in spec/twopc.
 package twopctest

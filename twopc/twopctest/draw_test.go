@@ -7,18 +7,18 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/rapidtest"
+	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/machine/machinetest"
 	"github.com/tenet-go/tenet/twopc"
-	"github.com/tenet-go/tenet/twopc/twopctest"
 )
 
 // drawn returns the systems for random schedules.
 func drawn(t *testing.T) map[string]*explore.System {
 	t.Helper()
 	systems := map[string]*explore.System{}
-	for name, c := range map[string]twopctest.Config{
+	for name, c := range map[string]twopcmodel.Config{
 		"two clients": {
 			Participants: 3, Scopes: [][]machine.NodeID{{1, 2}, {2, 3}}, ReadOnly: true, Forget: true, Repeat: true, Abort: true, Crashes: 3,
 		},
@@ -32,7 +32,7 @@ func drawn(t *testing.T) map[string]*explore.System {
 			Participants: 2, Scopes: [][]machine.NodeID{{1, 2}, {1, 2}}, Forget: true, Network: explore.Ordered, Crashes: 2,
 		},
 	} {
-		s, err := twopctest.System(c)
+		s, err := twopcmodel.System(c)
 		require.NoError(t, err)
 		systems[name] = s
 	}

@@ -18,7 +18,7 @@ func Evidence() *evidence.Protocol {
 		Name:  "twopc",
 		Title: "two-phase commit: presumed abort, cooperative termination, read-only votes",
 		Codec: twopc.Codec{},
-		Drawn: bounds.Bind(System, Workload(2, 2, 1)),
+		Drawn: bounds.Bind(twopcmodel.System, twopcmodel.Workload(2, 2, 1)),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "twopc", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{"MCTwoClients", "MCOneCrash"},
@@ -27,7 +27,7 @@ func Evidence() *evidence.Protocol {
 		OnRequest: []string{"MCOneTransaction", "MCTwoTransactions"},
 		Schedules: evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: declare.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
+			Systems: declare.Systems(simulatedFlags), Timing: twopcmodel.Timing, AskEvery: twopcmodel.AskEvery,
 			Runs: []evidence.Simulation{{
 				Runs: evidence.Amount{Default: 16, Deep: 10_000}, Events: evidence.Amount{Default: 1_000, Deep: 1_000},
 				CheckEvery: evidence.Amount{Default: 5, Deep: 5},
@@ -47,14 +47,14 @@ func Evidence() *evidence.Protocol {
 		Missing: map[int]string{5: "needs database servers: go test -C examples/transfer -databases ."},
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, m.quick, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, twopcmodel.System, m.Config, m.quick, m.Deep))
 	}
 	return p
 }
 
 // exploredFlags defines the flags of systems that are searched.
 func exploredFlags(f *declare.Flags) bounds.Build {
-	c := &Config{Scopes: [][]machine.NodeID{{1, 2}}, Crashes: 1}
+	c := &twopcmodel.Config{Scopes: [][]machine.NodeID{{1, 2}}, Crashes: 1}
 	f.Size(&c.Participants, "participants", 2, 1, "number of participants, with IDs from 1; node 0 is the coordinator")
 	f.Cluster = func() []machine.NodeID { return twopcmodel.NodeIDs(c) }
 	f.Scopes(&c.Scopes, &c.Participants)
@@ -63,7 +63,7 @@ func exploredFlags(f *declare.Flags) bounds.Build {
 	f.BoolVar(&c.Abort, "abort", false, "let clients abort")
 	f.Crashes(&c.Crashes, &c.Crashing)
 	f.Network(&c.Network)
-	return func() (*explore.System, error) { return System(*c) }
+	return func() (*explore.System, error) { return twopcmodel.System(*c) }
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
@@ -73,9 +73,9 @@ func simulatedFlags(f *declare.Flags) bounds.Build {
 	clients := f.Int("clients", 64, 1, 10_000, "number of clients, each with one transaction")
 	impatient := f.Bool("impatient", false, "let clients abort, and retry their commit requests")
 	return func() (*explore.System, error) {
-		c := Workload(*clients, *participants, *coordinators)
+		c := twopcmodel.Workload(*clients, *participants, *coordinators)
 		c.Abort, c.Repeat = *impatient, *impatient
-		return System(c)
+		return twopcmodel.System(c)
 	}
 }
 

@@ -29,7 +29,7 @@ func provedRules() []evidence.Rules {
 }
 
 func bind(s *explore.System) *rules.Binding {
-	c := twopcmodel.ConfigOf(s.Ghost.(*Ghost))
+	c := twopcmodel.ConfigOf(s.Ghost.(*twopcmodel.Ghost))
 	return &rules.Binding{
 		Constants: map[string]string{
 			"Coordinator": rules.Value(twopcmodel.CoordinatorIDs(c)).String(),

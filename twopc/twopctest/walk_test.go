@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -30,14 +31,14 @@ var (
 func options() walk.Options {
 	return walk.Options{
 		Seed: *walkSeed, Runs: *walkRuns, Events: *walkEvents, CheckEvery: *walkEach,
-		Timing: Timing, AskEvery: AskEvery, Time: 10 * time.Minute,
+		Timing: twopcmodel.Timing, AskEvery: twopcmodel.AskEvery, Time: 10 * time.Minute,
 	}
 }
 
 func TestWalk(t *testing.T) {
 	o := options()
 	last := time.Now()
-	workload := func() *explore.System { return system(t, Workload(*walkClients, 6, 2)) }
+	workload := func() *explore.System { return system(t, twopcmodel.Workload(*walkClients, 6, 2)) }
 	o.Progress = func(totals *walk.Totals) {
 		if time.Since(last) > 20*time.Second {
 			last = time.Now()
@@ -96,21 +97,21 @@ func TestWalkFindsBugs(t *testing.T) {
 		property string
 		longest  int
 	}{
-		"messages do not wait for the disk": {atOnce(func(machine.NodeID) bool { return true }).Plant, PromiseIsDurable, 6},
-		"participants in doubt do not ask":  {withoutTimer[twopc.InquiryTimer]().Plant, BranchesEnd, 11},
+		"messages do not wait for the disk": {atOnce(func(machine.NodeID) bool { return true }).Plant, twopcmodel.PromiseIsDurable, 6},
+		"participants in doubt do not ask":  {withoutTimer[twopc.InquiryTimer]().Plant, twopcmodel.BranchesEnd, 11},
 		"a participant forgets what it has promised": {func(p machine.Protocol) machine.Protocol {
 			return &misled{Protocol: p, forgets: isStorage[*twopc.ParticipantStorage]}
-		}, DecisionIsKept, 17},
+		}, twopcmodel.DecisionIsKept, 17},
 		"a coordinator uses an epoch twice": {func(p machine.Protocol) machine.Protocol {
 			return &misled{Protocol: p, forgets: isStorage[*twopc.CoordinatorStorage]}
 		}, explore.Contract, 4},
 		"nobody asks or tells again after recovery": {func(p machine.Protocol) machine.Protocol {
 			return &misled{Protocol: p, idle: true}
-		}, BranchesEnd, 11},
+		}, twopcmodel.BranchesEnd, 11},
 	} {
 		t.Run(name, func(t *testing.T) {
 			system := func() *explore.System {
-				s, err := System(Config{
+				s, err := twopcmodel.System(twopcmodel.Config{
 					Participants: 3, Scopes: [][]machine.NodeID{{1, 2}, {2, 3}, {1, 2, 3}, {3}}, ReadOnly: true, Forget: true,
 				})
 				require.NoError(t, err)

@@ -14,7 +14,6 @@ type Target struct {
 	System                     func(choose func(n int) int) (*explore.System, error)
 	Leads                      func(*explore.Node) bool
 	ElectionTimer, LeaderTimer string
-	State                      func(*explore.World) uint64
 	Timeouts                   int
 	Tolerates                  func(w *explore.World, lost []machine.NodeID) bool
 	NewRequests                func(*explore.World) []explore.Offer

@@ -12,7 +12,13 @@ const release = "15c13a1f2"
 
 // goneNames are the Go names, package paths and fuzz targets that a page shows, and
 // that no longer exist. Spell each as the failure does.
-var goneNames []string
+var goneNames = []string{
+	// It was easily taken for replicated.ErrDiverged. Use host.ErrLogsDiffer.
+	"host.ErrDiverged",
+	// These were aliases of internal functions, which only Tenet's checks call.
+	"rafttest.Abstraction",
+	"twopctest.Abstraction",
+}
 
 // programEdits do to the release's Go code what an upgrade step tells a user to do.
 // The README's program is the file "README.md". For example:

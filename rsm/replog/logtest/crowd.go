@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/logmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -23,16 +24,16 @@ type Crowd struct {
 	// operations, and steps the number of steps, which serves as the time.
 	requests, begun, steps uint64
 	// Order is the log as the applications know it.
-	Order Order
+	Order logmodel.Order
 	// images are the snapshots that applications have stored.
-	images Sequence[image]
+	images logmodel.Sequence[image]
 	// effects are the effects of all commands in the order of the log, up to
 	// the index decided. failures are the values whose clients were told that
 	// they will never be written. seen is the history that the clients saw.
-	effects  Sequence[effect]
+	effects  logmodel.Sequence[effect]
 	decided  uint64
-	failures Sequence[uint64]
-	seen     Sequence[sighting]
+	failures logmodel.Sequence[uint64]
+	seen     logmodel.Sequence[sighting]
 	counts   Counts
 	operator operator
 	// Twice describes the first command that took effect twice, or differently
@@ -80,7 +81,7 @@ func (c Counts) String() string {
 // NewCrowd returns the crowd at the beginning. Workload.Check says whether w is
 // valid.
 func NewCrowd(w *Workload) *Crowd {
-	g := &Crowd{workload: w, Order: NewOrder(w.Nodes), clients: make([]client, w.Clients), replicas: make([]*replica, w.Nodes), terms: make([]uint64, w.Nodes)}
+	g := &Crowd{workload: w, Order: logmodel.NewOrder(w.Nodes), clients: make([]client, w.Clients), replicas: make([]*replica, w.Nodes), terms: make([]uint64, w.Nodes)}
 	for i := range g.clients {
 		g.clients[i].process = int64(i)
 	}

@@ -8,14 +8,14 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/check/diagram"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/paxos"
-	"github.com/tenet-go/tenet/paxos/paxostest"
 )
 
 // duel returns the scheduler for three acceptors and two proposers. It avoids
 // the steps in which an acceptor votes.
 func duel() (*scheduler, error) {
-	system, err := paxostest.System(paxostest.Config{Acceptors: 3, Proposers: 2, Clients: 2, Network: explore.Once})
+	system, err := paxosmodel.System(paxosmodel.Config{Acceptors: 3, Proposers: 2, Clients: 2, Network: explore.Once})
 	if err != nil {
 		return nil, err
 	}

@@ -102,13 +102,7 @@ func (f *Flags) Scopes(p *[][]machine.NodeID, size *int) {
 // Crashes defines the flags --crashes and, unless crashing is nil, --crashing.
 // The current values are the defaults.
 func (f *Flags) Crashes(crashes *int, crashing *[]machine.NodeID) {
-	f.IntVar(crashes, "crashes", *crashes, "maximum total number of crashes")
-	f.ranges = append(f.ranges, func(*bounds.Problems) {
-		if *crashes < 0 {
-			f.Warn("is negative, so no node crashes", "crashes")
-			*crashes = 0
-		}
-	})
+	f.Range(crashes, "crashes", *crashes, 0, Unlimited, "maximum total number of crashes")
 	if crashing != nil {
 		f.Nodes(crashing, "crashing", *crashing, "nodes that may crash (empty: all)")
 	}

@@ -77,7 +77,7 @@ var Situations = map[Situation]func(w *World) bool{
 	},
 	ForwardedReadSeen: func(w *World) bool {
 		return props.SomeMessage(w.Inboxes, func(_ explore.Envelope, m raft.ReadResponse) bool {
-			return len(w.ghost().asked().Reads[w.ghost().ReadOf(m.ID)-1].Answers) > 0
+			return len(w.ghost().Reads[w.ghost().ReadOf(m.ID)-1].Answers) > 0
 		})
 	},
 	FailedReadSeen:      someRead(func(r *Read) bool { return r.Failed }),
@@ -183,7 +183,7 @@ func someFollower(holds func(f *progress.Follower) bool) func(w *World) bool {
 
 func someRead(holds func(r *Read) bool) func(w *World) bool {
 	return func(w *World) bool {
-		return slices.ContainsFunc(w.ghost().asked().Reads, func(r Read) bool { return holds(&r) })
+		return slices.ContainsFunc(w.ghost().Reads, func(r Read) bool { return holds(&r) })
 	}
 }
 

@@ -44,10 +44,9 @@ func (d *discovery) register(f *pflag.FlagSet) {
 	f.StringVar(&d.secure.Cert, "discovery-cert", "", "client certificate `file` for --discovery-endpoints")
 	f.StringVar(&d.secure.Key, "discovery-key", "", "private key `file` for --discovery-cert")
 	f.BoolVar(&d.secure.InsecureSkipVerify, "discovery-insecure-skip-tls-verify", false, "accept any certificate of --discovery-endpoints")
-	f.BoolVar(&d.secure.InsecureTransport, "discovery-insecure-transport", false, "set it to false to use TLS for --discovery-endpoints without a scheme")
+	f.BoolVar(&d.secure.InsecureTransport, "discovery-insecure-transport", true, "set it to false to use TLS for --discovery-endpoints without a scheme")
 	f.StringVar(&d.login.Username, "discovery-user", "", "`user` for --discovery-endpoints")
 	f.StringVar(&d.login.Password, "discovery-password", "", "`password` of --discovery-user")
-	d.secure.InsecureTransport = true // as in etcd; the declared default is that of earlier releases
 }
 
 // discover sets --initial-cluster for a first start, if discovery is configured.
