@@ -74,6 +74,32 @@ func TestKeysAreCheckedOneByOne(t *testing.T) {
 	require.Equal(t, y, v.Failed.Key)
 }
 
+// On a busy machine, the explanation can use up the time of a check. Here the
+// time ends as soon as the violation is found.
+func TestASmallWitnessIsCertifiedAfterTheTimeHasEnded(t *testing.T) {
+	h := read(t, ops("0 write 1", "0 write 2", "1 read -> 1")...)
+	m := newModel(t, "register", model.Options{Init: history.Int(0), HasInit: true})
+	for name, test := range map[string]struct {
+		budget    int
+		certified bool
+	}{
+		"with the default budget":         {budget: 0, certified: true},
+		"with a budget that is too small": {budget: 1, certified: false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			options := linearizability.Options{Budget: test.budget, Progress: func(int, int) { cancel() }}
+
+			v, err := linearizability.Check(ctx, m, h, options)
+			require.NoError(t, err)
+			require.Error(t, ctx.Err())
+			require.Equal(t, engine.Invalid, v.Outcome)
+			require.Equal(t, test.certified, v.Certified, v.Why)
+		})
+	}
+}
+
 // TestSequentialConsistencyIsNotLocal has two registers, each of which alone is
 // sequentially consistent, while the two together are not (Herlihy & Wing 1990,
 // section 3.3).

@@ -21,6 +21,14 @@ const (
 	certifyTime = 20 * time.Second
 )
 
+// lateBudget and lateTime limit a verification that goes on after the check's
+// time has ended. With a built-in model, that budget takes a few milliseconds.
+// The time matters only for a model with slow steps.
+const (
+	lateBudget = 10_000
+	lateTime   = time.Second
+)
+
 const explanationsOff = "uncertified: explanations are turned off"
 
 // explain finds out why a part is not linearizable, and verifies the
@@ -41,15 +49,35 @@ func (c *check) explain(ctx context.Context, part *Part) *explain.Explanation {
 		part.Why = fmt.Sprintf("uncertified: %v", err)
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, certifyTime)
-	defer cancel()
-	verdict, err := certificate.CheckWitness(ctx, c.verdict.Model, c.history, part.Index, *part.Witness, c.options.Budget)
+	verdict, err := c.verifyWitness(ctx, part)
 	if cause := c.interruption(); cause != nil {
 		part.Why, part.Witness = "uncertified: "+stopped(cause), nil
 		return nil
 	}
 	part.recordCertificate(verdict, err)
 	return e
+}
+
+// verifyWitness verifies the part's witness by brute force.
+//
+// The explanation improves a witness for as long as it may, so it can leave no
+// time for this step. A small witness is therefore verified even after ctx has
+// ended. Otherwise a proof of three operations could stay uncertified.
+func (c *check) verifyWitness(ctx context.Context, part *Part) (certificate.Verdict, error) {
+	verify := func(ctx context.Context, limit time.Duration, budget int) (certificate.Verdict, error) {
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		return certificate.CheckWitness(ctx, c.verdict.Model, c.history, part.Index, *part.Witness, budget)
+	}
+	verdict, err := verify(ctx, certifyTime, c.options.Budget)
+	if verdict != certificate.Uncertified || ctx.Err() == nil {
+		return verdict, err
+	}
+	if _, isPorcupine := c.verdict.Model.(*adapter); isPorcupine {
+		// Its steps prove nothing once ctx has ended: see interruption.
+		return verdict, err
+	}
+	return verify(context.WithoutCancel(ctx), lateTime, min(c.options.Budget, lateBudget))
 }
 
 // recordCertificate records the result of verifying the part's witness.

@@ -33,7 +33,8 @@ const DefaultMemory = 4 << 30
 type Options struct {
 	Consistency Consistency
 	// Timeout limits the duration of Check; 0 means no limit. If it expires
-	// while a violation is being explained, the outcome is still Invalid.
+	// while a violation is being explained, the outcome is still Invalid. A
+	// small witness is then still certified, which takes a moment longer.
 	Timeout time.Duration
 	// Memory is the limit for the memory of the whole program while Check runs,
 	// in bytes. It covers all memory that the Go runtime holds, not only Check's
