@@ -64,16 +64,20 @@ type program struct{ version, path string }
 type target struct {
 	module string // from the root of the repository
 	pkg    string // a main package of the module, or else
-	file   string // the main file of a program in testdata/programs
+	files  string // of testdata/programs, without ".go" and separated by spaces
 }
 
 // args returns the arguments for go build.
 func (p target) args() []string {
-	if p.file == "" {
+	if p.files == "" {
 		return []string{p.pkg}
 	}
 	dir := filepath.Join(checkout.dir, "internal", "selftest", "released", "testdata", "programs")
-	return []string{filepath.Join(dir, p.file), filepath.Join(dir, "serve.go")}
+	var paths []string
+	for name := range strings.FieldsSeq(p.files) {
+		paths = append(paths, filepath.Join(dir, name+".go"))
+	}
+	return paths
 }
 
 // program returns a program of the release from the cache, and builds it if it
@@ -101,7 +105,7 @@ func (r release) fingerprint(t *testing.T, p target) []byte {
 	hash := sha256.New()
 	fmt.Fprintf(hash, "%q %q %q %q\n", r.commit, p, buildFlags, toolchain)
 	var fromCheckout []string
-	if p.file != "" {
+	if p.files != "" {
 		fromCheckout = p.args()
 	}
 	if slices.Contains(r.currentDependencies, p.module) {

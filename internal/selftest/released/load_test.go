@@ -6,141 +6,130 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
-	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
-	"github.com/tenet-go/tenet/linearizability"
-	"github.com/tenet-go/tenet/linearizability/engine"
-	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/model"
+	"github.com/tenet-go/tenet/machine"
 )
 
-// load is the clients of a rolling upgrade. Each one alternates between reading
-// a key and writing a unique value to it.
+// A workload is the traffic of one service, and the check of its promise.
+type workload interface {
+	// round makes a few requests, and returns nil if they have succeeded. It is
+	// called concurrently for different clients. value is unique, and has no spaces.
+	// A violation of the promise fails the test.
+	round(ctx context.Context, client loadClient, value string) error
+	// check fails the test unless the service has kept its promise so far. It is
+	// called while all nodes run, and no round does. It returns a summary.
+	check() string
+}
+
+// A loadClient is a client of the service, in another process.
+type loadClient struct {
+	caller
+	node machine.NodeID // without which it cannot work, or 0 for a remote client
+}
+
+// load runs workloads during an upgrade.
 type load struct {
-	registers    []loadRegister
-	recorder     *history.Recorder
-	acknowledged sync.Map // values and their revisions
-	stop         func()
-	goal         atomic.Pointer[goal] // nil unless progress is waiting
-	// goalRounds is how many rounds, each with a successful read and write,
-	// progress requires of each client.
-	goalRounds int
+	c         *processes
+	clients   []loadClient
+	workloads []workload
+	workers   []*worker
+	pause     atomic.Int64 // after each round, as a time.Duration
+	rounds    sync.RWMutex // each round has the read lock
+	stopped   atomic.Bool
+	running   sync.WaitGroup
 }
 
-// A goal is one call of progress.
-type goal struct {
-	missing []int    // rounds, by client
-	reached chan int // gets each client that has completed its rounds
+// A worker repeats the rounds of one workload with one client.
+type worker struct {
+	workload  workload
+	client    loadClient
+	successes atomic.Int64
+	lastError atomic.Value // its text
 }
 
-// count counts a successful round.
-func (g *goal) count(client int) {
-	g.missing[client]--
-	if g.missing[client] == 0 {
-		g.reached <- client
-	}
-}
-
-// startLoad starts a client on each register.
-func startLoad(t *testing.T, registers []loadRegister) *load {
-	var clients sync.WaitGroup
-	var stopped atomic.Bool
-	l := &load{registers: registers, goalRounds: 5, recorder: history.NewRecorder(), stop: func() {
-		stopped.Store(true)
-		clients.Wait()
-	}}
-	t.Cleanup(l.stop)
-	for i, r := range registers {
-		record := l.recorder.Client()
-		clients.Go(func() {
-			for n := 0; !stopped.Load(); n++ {
-				succeeded := l.round(t.Context(), r, record, fmt.Sprintf("%d.%d", i, n))
-				if g := l.goal.Load(); g != nil && succeeded {
-					g.count(i)
-				}
-				time.Sleep(20 * time.Millisecond)
-			}
-		})
-	}
+func newLoad(c *processes, clients []loadClient) *load {
+	l := &load{c: c, clients: clients}
+	c.Cleanup(l.stop)
 	return l
 }
 
-// round reads first, so that a node that is down causes few writes with an
-// unknown outcome.
-func (l *load) round(ctx context.Context, r loadRegister, record *history.Client, value string) bool {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	record.Invoke("read", history.Nil, history.Nil)
-	old, err := r.read(ctx)
-	switch {
-	case err != nil:
-		record.Fail(history.Nil)
-		return false
-	case old == "":
-		record.OK(history.Nil)
-	default:
-		record.OK(history.String(old))
-	}
-	record.Invoke("write", history.Nil, history.String(value))
-	revision, err := r.write(ctx, value)
-	if err != nil {
-		record.Info()
-		return false
-	}
-	record.OK(history.String(value))
-	l.acknowledged.Store(value, revision)
-	return true
+func (l *load) stop() {
+	l.stopped.Store(true)
+	l.running.Wait()
 }
 
-// progress waits until each client has completed goalRounds more rounds.
-func (l *load) progress(ctx context.Context) error {
-	clients := len(l.registers)
-	g := &goal{
-		missing: slices.Repeat([]int{l.goalRounds}, clients),
-		reached: make(chan int, clients),
+func (l *load) remoteClients() []loadClient {
+	return slices.DeleteFunc(slices.Clone(l.clients), func(client loadClient) bool { return client.node != 0 })
+}
+
+func (l *load) start(clients []loadClient, w workload) {
+	l.workloads = append(l.workloads, w)
+	for _, client := range clients {
+		number := len(l.workers)
+		worker := &worker{workload: w, client: client}
+		l.workers = append(l.workers, worker)
+		// All workers together run at most 80 rounds per second, to save CPU time.
+		l.pause.Add(int64(time.Second / 80))
+		l.running.Go(func() {
+			for n := 0; !l.stopped.Load(); n++ {
+				l.round(worker, fmt.Sprintf("%d.%d", number, n))
+				time.Sleep(time.Duration(l.pause.Load()))
+			}
+		})
 	}
-	l.goal.Store(g)
-	defer l.goal.Store(nil)
-	var reached []int
-	for len(reached) < clients {
-		select {
-		case client := <-g.reached:
-			reached = append(reached, client)
-		case <-ctx.Done():
-			return fmt.Errorf("of %d clients, only %v make progress", clients, reached)
+}
+
+func (l *load) round(w *worker, value string) {
+	l.rounds.RLock()
+	defer l.rounds.RUnlock()
+	if !l.canWork(w.client) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(l.c.Context(), callTimeout)
+	defer cancel()
+	if err := w.workload.round(ctx, w.client, value); err != nil {
+		w.lastError.Store(err.Error())
+		return
+	}
+	w.successes.Add(1)
+}
+
+func (l *load) canWork(client loadClient) bool {
+	return client.node == 0 || l.c.state(client.node) == nodeAlive
+}
+
+// progress waits for all clients that can work.
+func (l *load) progress(ctx context.Context) error { return l.progressOf(ctx, l.canWork) }
+
+// progressOf waits until each selected client has completed two rounds of each
+// workload. The first may have begun before the call, but the second has not.
+func (l *load) progressOf(ctx context.Context, selected func(loadClient) bool) error {
+	var goals []int64
+	for _, w := range l.workers {
+		goals = append(goals, w.successes.Load()+2)
+	}
+	for i, w := range l.workers {
+		for selected(w.client) && w.successes.Load() < goals[i] {
+			if ctx.Err() != nil {
+				return fmt.Errorf("%T makes no progress with the client %v; its last error: %v", w.workload, w.client, w.lastError.Load())
+			}
+			time.Sleep(10 * time.Millisecond)
 		}
 	}
 	return nil
 }
 
-// check stops the clients. Their history must be linearizable, and each client
-// must find no write twice, and each acknowledged one at its revision.
-func (l *load) check(t *testing.T) {
-	l.stop()
-	ctx, cancel := context.WithTimeout(t.Context(), timeout)
-	defer cancel()
-	h := l.recorder.History()
-	verdict := must(linearizability.Check(ctx, must(model.New("register", model.Options{})), h, linearizability.Options{}))
-	require.Equal(t, engine.Valid, verdict.Outcome, "%+v", verdict)
-
-	writes := 0
-	for i, r := range l.registers {
-		values, err := r.writes(ctx)
-		require.NoError(t, err)
-		revisions := map[any]uint64{}
-		for revision, value := range values {
-			require.Zero(t, revisions[value], "client %d finds write %s twice", i, value)
-			revisions[value] = revision
-		}
-		for value, revision := range l.acknowledged.Range {
-			require.Equal(t, revision, revisions[value], "the revision of write %s for client %d", value, i)
-		}
-		writes = len(revisions)
+// check pauses the clients, and checks each workload.
+func (l *load) check() {
+	l.rounds.Lock()
+	defer l.rounds.Unlock()
+	var summaries []string
+	for _, w := range l.workloads {
+		summaries = append(summaries, w.check())
 	}
-	t.Logf("%d operations are linearizable; all clients find %d writes, none lost or doubled", len(h.Operations), writes)
+	l.c.Logf("%v: %s", l.c.versions(), strings.Join(summaries, "; "))
 }

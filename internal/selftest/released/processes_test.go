@@ -4,14 +4,19 @@ package released
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"net/http"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -19,12 +24,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/loopback"
+	"github.com/tenet-go/tenet/internal/selftest/testca"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
 // timeout bounds each wait. Only a failing test waits that long.
 const timeout = 2 * time.Minute
+
+// callTimeout bounds one attempt of a wait, and one round of a client.
+const callTimeout = timeout / 6
 
 type process struct {
 	program
@@ -37,6 +46,7 @@ type process struct {
 func startProcess(t *testing.T, from program, args ...string) *process {
 	output := must(os.CreateTemp(t.TempDir(), "output"))
 	p := &process{from, exec.Command(from.path, args...), output.Name()}
+	p.cmd.Env = append(p.cmd.Environ(), "TENET_TREE="+from.version)
 	p.cmd.Stderr = output
 	must(p.cmd.StdinPipe()) // the programs in testdata exit when it is closed
 	require.NoError(t, errors.Join(p.cmd.Start(), output.Close()))
@@ -61,6 +71,38 @@ func kill(p *process) error {
 	return err
 }
 
+// An endpoint is the address of a program in testdata/programs, with the beginning
+// of a path.
+type endpoint string
+
+func (e endpoint) post(ctx context.Context, path, body string) (string, error) {
+	request := must(http.NewRequestWithContext(ctx, http.MethodPost, "http://"+string(e)+path, strings.NewReader(body)))
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = response.Body.Close() }()
+	result, err := io.ReadAll(response.Body)
+	if err == nil && response.StatusCode != http.StatusOK {
+		err = fmt.Errorf("%s: %s", response.Status, result)
+	}
+	return string(result), err
+}
+
+// A caller sends requests to a program.
+type caller interface {
+	post(ctx context.Context, path, body string) (string, error)
+}
+
+// A nodeState says whether a node runs, in the words of a failure detector.
+type nodeState string
+
+const (
+	nodeAlive nodeState = "alive"
+	nodeLeft  nodeState = "left" // stopped gracefully
+	nodeDead  nodeState = "dead"
+)
+
 // processes is a cluster of programs that take the flags of replicated.Flags.
 // Its methods and maps take the keys of peers. These are the node IDs, unless
 // named nodes have drawn their own.
@@ -70,9 +112,13 @@ type processes struct {
 	dir              string
 	peers, endpoints replicated.Peers
 	args             func(machine.NodeID) []string // the program's own arguments
+	tls              *replicated.TLS
 	running          map[machine.NodeID]*process
-	client           *replicated.Client
-	load             *load
+	// states has a nodeState for each node ID. Unlike running, the load may read it.
+	states sync.Map
+	// client is nil unless the service has a replicated log.
+	client *replicated.Client
+	load   *load
 }
 
 func newProcesses(t *testing.T, nodes int) *processes {
@@ -80,28 +126,75 @@ func newProcesses(t *testing.T, nodes int) *processes {
 	addresses := must(loopback.Addresses(2 * nodes))
 	for i := range nodes {
 		id := machine.NodeID(i + 1)
-		c.peers[id], c.endpoints[id] = addresses[i], addresses[nodes+i]
+		c.peers[id] = addresses[i]
+		c.endpoints[id] = addresses[nodes+i]
 	}
 	return c
 }
 
+// runRole makes the nodes run a role of a program in testdata/programs.
+func (c *processes) runRole(role string, flags ...string) {
+	c.args = func(id machine.NodeID) []string {
+		return slices.Concat([]string{role, "--http", c.endpoints[id]}, flags)
+	}
+}
+
+// useTLS gives all nodes and clients a certificate with the roles of a peer and an
+// administrator.
+func (c *processes) useTLS() {
+	ca := testca.CA(c, nil, "CA")
+	c.tls = testca.Files(c.TempDir())
+	testca.Write(c, c.tls.CA, ca)
+	addAdmin := func(certificate *x509.Certificate) {
+		certificate.URIs = append(certificate.URIs, must(url.Parse("tenet://cluster/tenet/admin")))
+	}
+	testca.Install(c, c.tls, ca.Issue(c, addAdmin))
+}
+
+func (c *processes) tlsFlags() []string {
+	if c.tls == nil {
+		return nil
+	}
+	return []string{"--cert", c.tls.Cert, "--key", c.tls.Key, "--ca", c.tls.CA, "--cert-roles"}
+}
+
+func (c *processes) clientConfig() replicated.ClientConfig {
+	return replicated.ClientConfig{TLS: c.tls}
+}
+
 func (c *processes) addresses() []string { return slices.Sorted(maps.Values(c.peers)) }
+
+func (c *processes) endpoint(id machine.NodeID) endpoint { return endpoint(c.endpoints[id]) }
+
+func (c *processes) dataDir(id machine.NodeID) string { return filepath.Join(c.dir, fmt.Sprint(id)) }
+
+func (c *processes) state(id machine.NodeID) nodeState {
+	state, _ := c.states.Load(id)
+	return state.(nodeState)
+}
+
+// alive returns the nodes that run.
+func (c *processes) alive() []machine.NodeID {
+	return slices.DeleteFunc(c.peers.IDs(), func(id machine.NodeID) bool { return c.state(id) != nodeAlive })
+}
 
 func (c *processes) startAll(p program) {
 	for _, id := range c.peers.IDs() {
 		c.start(id, p)
 	}
+}
+
+// dial connects the checkout's client to the replicated log.
+func (c *processes) dial() {
 	c.await("a connection", func(ctx context.Context) (err error) {
-		c.client, err = replicated.Dial(ctx, c.addresses(), replicated.ClientConfig{})
+		c.client, err = replicated.Dial(ctx, c.addresses(), c.clientConfig())
 		return err
 	})
 	c.Cleanup(func() { _ = c.client.Close() })
 }
 
-func (c *processes) dataDir(id machine.NodeID) string { return filepath.Join(c.dir, fmt.Sprint(id)) }
-
 func (c *processes) start(id machine.NodeID, p program) {
-	args := append(c.args(id), "--dir", c.dataDir(id))
+	args := slices.Concat(c.args(id), c.tlsFlags(), []string{"--dir", c.dataDir(id)})
 	if c.named {
 		args = append(args, "--name", fmt.Sprint("node-", id), "--founders", "node-1,node-2,node-3", "--insecure-join")
 		args = append(args, "--advertise", c.peers[id], "--seeds", strings.Join(c.addresses(), ","))
@@ -109,19 +202,36 @@ func (c *processes) start(id machine.NodeID, p program) {
 		args = append(args, "--id", fmt.Sprint(id), "--peers", c.peers.String())
 	}
 	c.running[id] = startProcess(c.T, p, args...)
+	c.states.Store(id, nodeAlive)
+}
+
+// startClient starts a remote client of the nodes' role.
+func (c *processes) startClient(p program) (endpoint, *process) {
+	address := must(loopback.Addresses(1))[0]
+	role := c.args(1)[0] + "-client"
+	args := slices.Concat([]string{role, "--http", address, "--peers", c.peers.String()}, c.tlsFlags())
+	return endpoint(address), startProcess(c.T, p, args...)
 }
 
 // stop stops a node, while it leads if it is a voter.
 func (c *processes) stop(id machine.NodeID, how func(*process) error) {
-	c.await("a leadership transfer", func(ctx context.Context) error {
-		s := c.status(id)
-		if !votes(s) {
-			return nil
-		}
-		return c.client.Transfer(ctx, s.ID)
-	})
-	require.NoError(c, how(c.running[id]))
+	if c.client != nil {
+		c.await("a leadership transfer", func(ctx context.Context) error {
+			s := c.status(id)
+			if !votes(s) {
+				return nil
+			}
+			return c.client.Transfer(ctx, s.ID)
+		})
+	}
+	p := c.running[id]
+	require.NoError(c, how(p), "the exit of node %d", id)
 	delete(c.running, id)
+	if p.cmd.ProcessState.Success() {
+		c.states.Store(id, nodeLeft)
+	} else {
+		c.states.Store(id, nodeDead)
+	}
 }
 
 func votes(s replicated.Status) bool {
@@ -132,7 +242,10 @@ func votes(s replicated.Status) bool {
 func (c *processes) await(what string, f func(context.Context) error) {
 	c.Helper()
 	for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
-		ctx, cancel := context.WithTimeout(c.Context(), timeout/6)
+		if c.Failed() { // in a client of the load
+			c.FailNow()
+		}
+		ctx, cancel := context.WithTimeout(c.Context(), callTimeout)
 		err := f(ctx)
 		cancel()
 		if err == nil {
@@ -144,10 +257,20 @@ func (c *processes) await(what string, f func(context.Context) error) {
 	}
 }
 
-// awaitResponse repeats a request until it has the response.
-func (c *processes) awaitResponse(e endpoint, path, request, want string) {
+// call repeats a request until it has any response.
+func (c *processes) call(e caller, path, request string) (response string) {
 	c.Helper()
-	c.await(fmt.Sprint(e, path, " ", request), func(ctx context.Context) error {
+	c.await(fmt.Sprint(e, " ", path, " ", request), func(ctx context.Context) (err error) {
+		response, err = e.post(ctx, path, request)
+		return err
+	})
+	return response
+}
+
+// awaitResponse repeats a request until it has the response.
+func (c *processes) awaitResponse(e caller, path, request, want string) {
+	c.Helper()
+	c.await(fmt.Sprint(e, " ", path, " ", request), func(ctx context.Context) error {
 		got, err := e.post(ctx, path, request)
 		if err == nil && got != want {
 			err = fmt.Errorf("the response is %q, expected %q", got, want)
@@ -168,7 +291,7 @@ func (c *processes) awaitSnapshots(id machine.NodeID, n int) {
 
 func (c *processes) status(id machine.NodeID) (s replicated.Status) {
 	c.await("a status", func(ctx context.Context) (err error) {
-		if s, err = replicated.FetchStatus(ctx, c.peers[id], replicated.ClientConfig{}); err == nil && s.Paused {
+		if s, err = replicated.FetchStatus(ctx, c.peers[id], c.clientConfig()); err == nil && s.Paused {
 			err = errors.New("the node is paused")
 		}
 		return err
@@ -176,17 +299,16 @@ func (c *processes) status(id machine.NodeID) (s replicated.Status) {
 	return s
 }
 
-// pad appends entries of 1 MiB that change nothing, and then more of them until
-// the snapshots of all running nodes cover the first n.
-func (c *processes) pad(n int) {
-	padding := strings.Repeat("\xff", 1<<20)
+// pad appends a command of 1 MiB that changes nothing, until the running nodes have
+// dropped all earlier entries from their logs.
+func (c *processes) pad(padding string) {
 	appendOne := func() {
 		c.await("a large entry", func(ctx context.Context) error {
 			_, err := c.client.Do(ctx, padding)
 			return err
 		})
 	}
-	for range n {
+	for range 18 { // logs keep 16 MiB of entries before a snapshot
 		appendOne()
 	}
 	var end uint64
@@ -205,7 +327,7 @@ func (c *processes) pad(n int) {
 }
 
 // rotateLeadership lets each voter lead for a term in which every client
-// completes writes and reads.
+// makes progress.
 func (c *processes) rotateLeadership() {
 	for _, id := range c.peers.IDs() {
 		c.await(fmt.Sprint("operations while node ", id, " leads"), func(ctx context.Context) error {
@@ -226,7 +348,6 @@ func (c *processes) rotateLeadership() {
 			return nil
 		})
 	}
-	c.Logf("%v: all clients succeeded under each leader", c.versions())
 }
 
 // versions returns those of the running nodes, in order.

@@ -41,16 +41,20 @@ func mixGossip(key string) func(t *testing.T, old, current program) {
 
 		c.depart(3, graceful, "left")
 		c.depart(4, kill, "failed")
+
+		// The last old member.
+		c.depart(1, graceful, "left")
+		c.join(1, current, 2)
+		c.exchange()
+		c.awaitNoProblems()
 	}
 }
 
 func memberName(id machine.NodeID) string { return fmt.Sprint("member-", id) }
 
-func (c *gossipers) endpoint(id machine.NodeID) endpoint { return endpoint(c.endpoints[id]) }
-
 func (c *gossipers) join(id machine.NodeID, p program, seed machine.NodeID) {
 	c.meta[id] = "runs " + p.version
-	c.running[id] = startProcess(c.T, p,
+	c.running[id] = startProcess(c.T, p, "gossip",
 		"--name", memberName(id), "--meta", c.meta[id], "--key", c.key,
 		"--listen", c.peers[id], "--seed", c.peers[seed], "--http", c.endpoints[id])
 	c.awaitMembers()

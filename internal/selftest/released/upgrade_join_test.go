@@ -15,16 +15,16 @@ import (
 )
 
 // mixJoiners has an old leader add a current node, which then leads and adds an old one.
-// Neither old node takes part in the confirmation that precedes a promotion.
 func mixJoiners(log string) func(t *testing.T, old, current program) {
 	return func(t *testing.T, old, current program) {
 		c := newProcesses(t, 3)
 		all := maps.Clone(c.peers)
 		c.peers = replicated.Peers{1: all[1]}
 		c.args = func(id machine.NodeID) []string {
-			return []string{"--log", log, "--http", c.endpoints[id], fmt.Sprint("--join=", id > 1)}
+			return []string{"kv", "--log", log, "--http", c.endpoints[id], fmt.Sprint("--join=", id > 1)}
 		}
 		c.startAll(old)
+		c.dial()
 
 		for i, joiner := range []program{current, old} {
 			id := machine.NodeID(i + 2)
@@ -35,5 +35,6 @@ func mixJoiners(log string) func(t *testing.T, old, current program) {
 			require.NoError(t, c.client.Transfer(ctx, id), "only a voter can lead")
 			cancel()
 		}
+		c.awaitNoProblems()
 	}
 }

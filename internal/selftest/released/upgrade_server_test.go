@@ -16,73 +16,96 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// servers is a cluster of tenet-kv, with a process that has an etcd client for
-// each server.
+// servers is a cluster of tenet-kv under the load of etcd's clients.
 type servers struct {
 	*processes
-	clients []endpoint
+	etcd program
 }
 
-func newServers(t *testing.T) *servers {
-	c := &servers{processes: newProcesses(t, 3)}
+func newServers(t *testing.T, flags ...string) *servers {
+	// Any tree would do for etcd's client, and that of the release is cached.
+	c := &servers{newProcesses(t, 3), lastRelease.program(t, etcdClient)}
 	c.args = func(id machine.NodeID) []string {
 		if c.named {
-			return []string{"serve", "--client-listen", c.endpoints[id]}
+			return append([]string{"serve", "--client-listen", c.endpoints[id]}, flags...)
 		}
-		return []string{"serve", "--endpoints", c.endpoints.String()}
+		return append([]string{"serve", "--endpoints", c.endpoints.String()}, flags...)
 	}
 	return c
 }
 
-func (c *servers) startWithLoad(old program) {
-	// Any tree would do for etcd's client, and that of a release is cached.
-	etcd := releaseDd5ee4ed.program(c.T, etcdClient)
-	c.startAll(old)
+// startEtcdClients starts a process with a client of all servers, at the endpoint,
+// and one of each server, under its address.
+func (c *servers) startEtcdClients() (endpoint, *process) {
 	address := must(loopback.Addresses(1))[0]
-	startProcess(c.T, etcd, "--http", address, c.endpoints[1], c.endpoints[2], c.endpoints[3])
-	var registers []loadRegister
+	return endpoint(address), startProcess(c.T, c.etcd, "etcd", "--http", address, c.endpoints[1], c.endpoints[2], c.endpoints[3])
+}
+
+func (c *servers) startWithLoad(old program) {
+	c.startAll(old)
+	c.dial()
+	etcd, _ := c.startEtcdClients()
+	var clients []loadClient
 	for _, id := range c.peers.IDs() {
-		e := endpoint(address + "/" + c.endpoints[id])
-		c.clients, registers = append(c.clients, e), append(registers, e)
+		clients = append(clients, loadClient{etcd + "/" + c.endpoint(id), id})
 	}
-	c.load = startLoad(c.T, registers)
+	c.load = newLoad(c.processes, clients)
+	c.load.start(clients, newRegisterLoad(c.processes))
 }
 
 // enableAuth makes all clients use one token from then on.
-func (c *servers) enableAuth() {
-	c.await("Auth", func(ctx context.Context) error {
-		_, err := c.clients[0].post(ctx, "/enable-auth", "")
-		return err
-	})
-}
+func (c *servers) enableAuth() { c.call(c.load.clients[0], "/enable-auth", "") }
 
-// check also requires that each server refuses what the user may not do.
-func (c *servers) check() {
-	c.load.check(c.T)
-	for _, e := range c.clients {
-		_, err := e.post(c.Context(), "/read-other-key", "")
+// requireAuth requires that each server refuses what the user may not do.
+func (c *servers) requireAuth() {
+	for _, client := range c.load.clients {
+		_, err := client.post(c.Context(), "/read-other-key", "")
 		require.ErrorContains(c, err, "permission denied")
 	}
 }
 
-// upgradeServer upgrades servers on Pebble, with Auth enabled, and then moves
-// them to names.
+func (c *servers) awaitNoProblems() {
+	for id := range c.running {
+		c.await("a status without problems", func(context.Context) error {
+			if problems := c.status(id).Problems(); len(problems) > 0 {
+				return fmt.Errorf("node %d reports %q", id, problems)
+			}
+			return nil
+		})
+	}
+}
+
+// upgradeServer upgrades servers with Auth enabled, and then moves them to names.
 func upgradeServer(t *testing.T, old, current program) {
 	c := newServers(t)
 	c.startWithLoad(old)
 	c.enableAuth()
-	replaceWithSnapshots(c.processes, old, current, 0)
-	c.moveToNames(current)
-	c.check()
-}
+	// A server resumes from its database, so it loads no snapshot of its own.
+	rolling{compact: (*processes).padKV, persistent: true}.upgrade(c.processes, old, current)
 
-// moveToNames restarts each server with a name. Then one loses its disk.
-func (c *servers) moveToNames(current program) {
 	c.named = true
 	for _, id := range c.peers.IDs() {
 		c.restart(id, graceful, current)
 	}
 	c.replaceDisk(1, current)
+	c.load.check()
+	c.requireAuth()
+	c.awaitNoProblems()
+}
+
+// upgradeServerWithLeases upgrades servers that have TLS between them and serve reads
+// from a leader lease, while etcd's client keeps the lease of a key alive.
+func upgradeServerWithLeases(t *testing.T, old, current program) {
+	c := newServers(t, "--leases")
+	c.useTLS()
+	c.startWithLoad(old)
+	holder, _ := c.startEtcdClients()
+	holders := []loadClient{{caller: holder}}
+	claims := newClaimsLoad(c.processes, holders)
+	c.load.start(holders, claims)
+	rolling{}.upgrade(c.processes, old, current)
+	claims.outlive(c.startEtcdClients())
+	c.awaitNoProblems()
 }
 
 // upgradeNamedServer upgrades servers that have founded their cluster by name.
@@ -95,7 +118,7 @@ func upgradeNamedServer(t *testing.T, old, current program) {
 	c.rotateLeadership()
 
 	// An empty server then needs a snapshot, because the log begins too late.
-	c.pad(18)
+	c.padKV()
 	c.replaceDisk(1, current)
 	c.awaitSnapshots(1, 1) // of an old server
 	c.rotateLeadership()
@@ -104,7 +127,18 @@ func upgradeNamedServer(t *testing.T, old, current program) {
 	c.awaitSnapshots(3, 1) // of a current server
 	c.rotateLeadership()
 	c.restart(3, graceful, current)
-	c.check()
+	c.load.check()
+	c.requireAuth()
+	c.awaitNoProblems()
+}
+
+// restart requires that the node keeps its node ID, which a named one has drawn.
+func (c *servers) restart(id machine.NodeID, stop func(*process) error, with program) {
+	before := c.status(id).ID
+	c.stop(id, stop)
+	c.start(id, with)
+	require.Equal(c, before, c.status(id).ID)
+	c.rotateLeadership()
 }
 
 // replaceDisk starts a named server on an empty disk, and waits until it has
@@ -128,17 +162,4 @@ func (c *servers) replaceDisk(id machine.NodeID, with program) {
 	}
 	c.await("operations after the replacement", c.load.progress)
 	c.Logf("node %d of %s has replaced node %d", successor, with.version, predecessor)
-}
-
-// migrateServer upgrades servers that have neither Pebble nor Auth. Each loads
-// its snapshot into a new database. Auth is enabled afterwards.
-func migrateServer(t *testing.T, old, current program) {
-	c := newServers(t)
-	c.startWithLoad(old)
-	c.await("writes for the snapshots", c.load.progress)
-	c.pad(1)
-	c.replaceEach(current, func(id machine.NodeID) { c.awaitSnapshots(id, 1) })
-	c.enableAuth()
-	c.rotateLeadership()
-	c.check()
 }

@@ -5,7 +5,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -24,24 +23,31 @@ const key = "key"
 // token is shared, so each version must accept a token of the other.
 var token atomic.Value
 
-func main() {
+func init() { roles["etcd"] = etcdClients }
+
+func etcdClients(ctx context.Context) {
 	flag.Parse()
-	reconnect := grpc.WithConnectParams(grpc.ConnectParams{
-		Backoff:           backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1, MaxDelay: time.Second},
-		MinConnectTimeout: 20 * time.Second,
-	})
 	for _, address := range flag.Args() {
-		conn, err := clientv3.New(clientv3.Config{Endpoints: []string{address}, DialOptions: []grpc.DialOption{reconnect}})
-		exitOn(err)
-		c, path := client{conn}, "/"+address
+		c := client{dial(address)}
+		path := "/" + address
 		handle(path+"/read", c.reader(key))
 		handle(path+"/read-other-key", c.reader("other"))
 		handle(path+"/write", c.write)
 		handle(path+"/writes", c.writes)
 		handle(path+"/enable-auth", c.enableAuth)
 	}
-	go serve()
-	<-lifetime().Done()
+	all := client{dial(flag.Args()...)}
+	handleClaims(all.claim, all.exists)
+	serve()
+	<-ctx.Done()
+}
+
+func dial(addresses ...string) *clientv3.Client {
+	reconnect := grpc.WithConnectParams(grpc.ConnectParams{
+		Backoff:           backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1, MaxDelay: time.Second},
+		MinConnectTimeout: 20 * time.Second,
+	})
+	return must(clientv3.New(clientv3.Config{Endpoints: addresses, DialOptions: []grpc.DialOption{reconnect}}))
 }
 
 type client struct{ *clientv3.Client }
@@ -85,12 +91,33 @@ func (c client) writes(ctx context.Context, _ string) (string, error) {
 		for _, e := range r.Events {
 			values[e.Kv.ModRevision] = string(e.Kv.Value)
 		}
-		if values[last.Header.Revision] != "" {
+		if len(last.Kvs) == 0 || values[last.Kvs[0].ModRevision] != "" {
 			break
 		}
 	}
-	text, err := json.Marshal(values)
-	return string(text), err
+	return toJSON(values)
+}
+
+// claim puts a key with a lease, which etcd's client keeps alive.
+func (c client) claim(ctx context.Context, name string) (context.Context, error) {
+	lease, err := c.Grant(ctx, int64(claimTTL.Seconds()))
+	if err != nil {
+		return nil, err
+	}
+	held, lose := context.WithCancelCause(context.Background())
+	renewals := must(c.KeepAlive(held, lease.ID))
+	go func() {
+		for range renewals {
+		}
+		lose(errors.New("the keep-alive channel is closed"))
+	}()
+	_, err = c.Put(ctx, name, "", clientv3.WithLease(lease.ID))
+	return held, err
+}
+
+func (c client) exists(ctx context.Context, name string) (bool, error) {
+	r, err := c.Get(ctx, name)
+	return err == nil && r.Count > 0, err
 }
 
 // enableAuth logs in as a user that may access only the key. It can be repeated

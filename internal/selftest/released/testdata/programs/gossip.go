@@ -1,8 +1,5 @@
 package main
 
-// This program is a member of detector/gossip. It must use only the API of
-// 81f45b62.
-
 import (
 	"context"
 	"flag"
@@ -15,7 +12,9 @@ import (
 	"github.com/tenet-go/tenet/detector/gossip"
 )
 
-func main() {
+func init() { roles["gossip"] = gossipMember }
+
+func gossipMember(ctx context.Context) {
 	// A stalled process has 10 s to respond, because the test's machine is busy.
 	// A killed one is still found at once, by its closed port.
 	config := gossip.Config{Cluster: "released", Interval: 100 * time.Millisecond, Suspicion: 100}
@@ -29,7 +28,6 @@ func main() {
 	if *key != "" {
 		config.Keys = [][]byte{[]byte(*key)}
 	}
-	ctx := lifetime()
 	node, err := gossip.Start(config)
 	exitOn(err)
 
@@ -54,7 +52,8 @@ func main() {
 	})
 	handle("/set-meta", func(_ context.Context, meta string) (string, error) { return "", node.SetMeta(meta) })
 	handle("/broadcast", func(_ context.Context, payload string) (string, error) { return "", node.Broadcast([]byte(payload)) })
-	go serve()
+	handleHealth(node.Health)
+	serve()
 	exitOn(tenet.Wait(ctx, node))
 }
 
