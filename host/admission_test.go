@@ -407,8 +407,7 @@ func TestANodeWithOtherSettingsRunsNoUnauditedGroup(t *testing.T) {
 	}
 }
 
-// A host of release d16ed477 that is not Dynamic responds to no survey.
-func TestRefusalsOfReleasedPeersCount(t *testing.T) {
+func TestRefusalsCountWithoutAResponseToTheSurvey(t *testing.T) {
 	for byzantine, want := range map[bool]error{false: host.ErrRejected, true: nil} {
 		onSite(t, func(s *site) {
 			s.static = true
@@ -479,12 +478,14 @@ func TestADepartedPeerIsForgotten(t *testing.T) {
 		s.found(1, 1)
 		require.NoError(s, s.open(dynamic(s.network, 2, 1)))
 		g, _ := startGroup(s.T, s.hosts[2], 1)
+		require.NoError(s, s.hosts[1].Require(7, host.Setting{Name: "a", Value: "right"}))
+		require.NoError(s, s.hosts[2].Require(7, host.Setting{Name: "a", Value: "wrong"}))
 		g.SetPeers(map[machine.NodeID]string{1: ""})
 		time.Sleep(2 * time.Minute)
-		require.True(s, s.hosts[1].Upgraded(2))
+		require.Contains(s, s.problems(1), "wrong at node 2")
 		s.stop(2)
 		time.Sleep(2 * time.Minute)
-		require.False(s, s.hosts[1].Upgraded(2))
+		require.Empty(s, s.problems(1))
 		require.Equal(s, "node2:1", s.hosts[1].AddressOf(2))
 	})
 }

@@ -39,7 +39,7 @@ func (h *Host) describe() *survey.Description {
 	// No node must give way to one that may stop at once, or has stopped: a host responds
 	// until it is closed.
 	standing := !d.Withdrawn && !h.admission.Founding() && h.Err() == nil
-	d.Quorum = new(quorum && standing)
+	d.Quorum = quorum && standing
 	return d
 }
 

@@ -91,8 +91,7 @@ func (g *Group) Health(ctx context.Context, check func(machine.Machine) error) H
 // CheckQuorum returns an error unless size of these nodes can take part in the
 // group: they are connected, run the group, and have no stalled disk. It takes one
 // round trip and no disk write. This node always counts. So does a peer that does
-// not respond within 400 ms, if both directions are connected: its link may be slow,
-// and older releases never respond.
+// not respond within 400 ms, if both directions are connected: its link may be slow.
 //
 // It also fails while [Host.Confirm] would wait or fail for the group.
 func (g *Group) CheckQuorum(ctx context.Context, nodes []machine.NodeID, size int) error {
@@ -138,13 +137,14 @@ const inboundGrace = 5 * time.Second
 // disconnected describes the group's peers with which a direction has no connection.
 func (g *Group) disconnected(stats map[machine.NodeID]transport.PeerStats) (problems []string) {
 	c := &g.host.config
-	if c.AnyPeer {
-		return nil // Peers may list nodes that have long left
-	}
 	own := g.host.members.Peers(&g.members)
 	for _, id := range nodeset.Sorted(stats) {
 		s := stats[id]
 		switch {
+		case c.AnyPeer && !s.Connected && errors.Is(s.LastError, transport.NoCommonVersion):
+			problems = append(problems, fmt.Sprintf("no connection to node %d: %v", id, s.LastError))
+		case c.AnyPeer:
+			// Peers may list nodes that have long left.
 		case c.Dynamic && !slices.Contains(own, id):
 			// The node is no peer of this group.
 		case !s.Connected:

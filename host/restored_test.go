@@ -14,10 +14,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Release 20c9781 would ignore the renumbering of a restored cluster. The test
-// makes that release's comparisons, with its values. It cannot open a restored
-// data directory either, because of the checksum in IDENTITY.
-func TestARestoredClusterRefusesTheOldRelease(t *testing.T) {
+// Nodes of release 7 compare these texts byte for byte.
+func TestARestoredClusterMarksItsSettings(t *testing.T) {
 	for name, create := range map[string]func(host.Config) error{
 		"new": func(host.Config) error { return nil },
 		"restored": func(c host.Config) error {
@@ -32,7 +30,11 @@ func TestARestoredClusterRefusesTheOldRelease(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				network, accepted := transporttest.New(1), name == "new"
+				want := "usual, restored or recovered by a release after 20c9781"
+				if name == "new" {
+					want = "usual"
+				}
+				network := transporttest.New(1)
 				first, joiner := dynamic(network, 5), dynamic(network, 6, 5)
 				require.NoError(t, create(first))
 				five, _, _ := start(t, first, 1)
@@ -41,32 +43,17 @@ func TestARestoredClusterRefusesTheOldRelease(t *testing.T) {
 				defer func() { require.NoError(t, six.Close()) }()
 				group.SetPeers(map[machine.NodeID]string{5: ""})
 				time.Sleep(time.Second) // virtual
-				require.True(t, six.Peers()[5].Connected, "a current node can join")
+				require.True(t, six.Peers()[5].Connected, "a node can join")
 
 				for _, c := range []host.Config{first, joiner} {
-					conn, err := transport.Dial(t.Context(), network.Host("old"), c.Listen, c.Cluster, "host: join", nil)
+					conn, err := transport.Dial(t.Context(), network.Host("client"), c.Listen, c.Cluster, "host: join", nil)
 					require.NoError(t, err)
 					var welcome struct{ Settings string }
 					require.NoError(t, json.NewDecoder(conn).Decode(&welcome))
 					require.NoError(t, conn.Close())
-					require.Equal(t, accepted, welcome.Settings == "usual", "it joins at node %d", c.ID)
-				}
-
-				// The old tool has restored the same backup for this node.
-				old, err := transport.Start(transport.Config{
-					Self: 7, Cluster: first.Cluster, Origin: five.Identity().Origin, Settings: "usual, first nodes [5]",
-					Peers: map[machine.NodeID]string{5: "node5:1", 6: "node6:1"}, Network: network.Host("old"), Handler: silent{},
-				})
-				require.NoError(t, err)
-				defer func() { require.NoError(t, old.Close()) }()
-				time.Sleep(time.Second) // virtual
-				for id, peer := range old.Stats() {
-					require.Equal(t, accepted, peer.Connected, "it connects to node %d: %v", id, peer.LastError)
+					require.Equal(t, want, welcome.Settings, "at node %d", c.ID)
 				}
 			})
 		})
 	}
 }
-
-// silent is a transport's handler that is never called.
-type silent struct{ transport.Handler }

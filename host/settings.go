@@ -96,8 +96,3 @@ func (h *Host) Confirm(ctx context.Context, group uint64) error {
 func (h *Host) Outvoted(group uint64, nodes []machine.NodeID) error {
 	return h.agreement.Outvoted(group, nodes)
 }
-
-// Upgraded reports whether a peer ran release 3 or later at its last
-// handshake. It is false for a peer that has not connected since Open, or
-// that has departed.
-func (h *Host) Upgraded(peer machine.NodeID) bool { return h.agreement.Upgraded(peer) }

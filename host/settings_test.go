@@ -168,8 +168,7 @@ func TestPeersWithOtherSettingsAreRefused(t *testing.T) {
 	})
 }
 
-// Release 20c9781 sends no settings, and drops announcements.
-func TestReleasedPeersCountAsAgreeing(t *testing.T) {
+func TestSettingsAreStoredOnceAPeerAgrees(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := transporttest.New(1)
 		c := simulated(network, 1, 1, 2)
@@ -180,9 +179,8 @@ func TestReleasedPeersCountAsAgreeing(t *testing.T) {
 		defer cancel()
 		require.ErrorIs(t, h.Confirm(ctx, 7), context.DeadlineExceeded)
 
-		old, err := transport.Start(transport.Config{Self: 2, Cluster: "test", Peers: c.Peers, Settings: "first nodes [1 2]", Network: network.Host("node2"), Handler: struct{ transport.Handler }{receiver{}}})
-		require.NoError(t, err)
-		defer func() { require.NoError(t, old.Close()) }()
+		peer := running(t, simulated(network, 2, 1, 2))
+		require.NoError(t, peer.Require(7, Setting{Name: "b", Value: "2"}))
 		require.NoError(t, h.Confirm(t.Context(), 7))
 		require.Equal(t, map[string]string{"a": "1", "group 7: b": "2"}, h.Settings())
 		require.NoError(t, h.ForgetSetting("group 7: b"))

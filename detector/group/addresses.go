@@ -34,13 +34,13 @@ type record struct {
 	Life uint32 `json:"life,omitempty"`
 }
 
-// note is a message between address books, as JSON. Release 2 ignores it.
+// note is a message between address books, as JSON.
 type note struct {
 	Records []record `json:"records,omitempty"`
 	// Wanted requests records that are newer than these.
 	Wanted []record `json:"wanted,omitempty"`
 	// Digest is that of the sender's running members. A recipient with another
-	// one responds with some of its own, as Running. Older releases ignore both.
+	// one responds with some of its own, as Running.
 	Digest  uint32   `json:"digest,omitempty"`
 	Running []record `json:"running,omitempty"`
 }

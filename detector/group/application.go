@@ -31,7 +31,8 @@ type withheld struct {
 	since time.Time
 }
 
-// addressWait bounds that wait: members of release 2 pass on no addresses.
+// addressWait bounds that wait: a member with neither Address nor Seeds passes on
+// no addresses.
 const addressWait = 30 * time.Second
 
 // note keeps a change for Changes, and measures it.

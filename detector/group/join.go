@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
@@ -75,7 +76,7 @@ func (a applicant) objection(l *memberList) error {
 		why = errors.New("the group has already used this node ID; an empty data directory needs a new one")
 	case replaced:
 		why = errors.New("it had a different data directory before; start it on that one, or on an empty one with a new node ID")
-	case l.Node != 0 && l.Heartbeats != a.heartbeats:
+	case l.Heartbeats != a.heartbeats:
 		why = fmt.Errorf("%w: the use of Heartbeats is %t at this member, but %t at the seed", host.ErrSettings, a.heartbeats, l.Heartbeats)
 	default:
 		return nil
@@ -128,6 +129,10 @@ func (b *addressBook) bootstrap(c *Config, first bool) (*memberList, error) {
 	lists = self.withoutStrangers(c, lists)
 	if len(lists) == 0 && first && len(c.Seeds) > 0 && c.Seeds[0] != c.Address {
 		return nil, fmt.Errorf("member %d cannot join: no seed responds: %w", c.ID, errors.Join(errs...))
+	}
+	// Even the first seed founds no group beside one that it cannot ask.
+	if err := errors.Join(errs...); len(lists) == 0 && first && errors.Is(err, transport.NoCommonVersion) {
+		return nil, fmt.Errorf("member %d cannot join: %w", c.ID, err)
 	}
 	if _, err := self.choose(lists); err != nil { // the seed may be the one that is wrong
 		var addresses []string

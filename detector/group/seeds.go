@@ -35,7 +35,7 @@ type memberList struct {
 	// Used has the members that are known to have started, whatever their status.
 	Used []machine.NodeID `json:"used"`
 
-	// Older releases send none of the following. Node is the sender.
+	// Node is the sender.
 	Node       machine.NodeID `json:"node,omitempty"`
 	Heartbeats bool           `json:"heartbeats,omitempty"`
 	// Folders has the IDs of the data directories that the sender has met.
@@ -102,7 +102,7 @@ func askSeed(ctx context.Context, rt *sched.Scheduler, c *Config, seed string) (
 	defer rt.OnDone(ctx, func() { conn.Close() })()
 	list := memberList{seed: seed}
 	if err := jsonread.Value(conn, maxMemberList, &list); err != nil {
-		return nil, fmt.Errorf("the node at %s sent no member list; it may be starting, have neither Address nor Seeds, or run a release without seeds: %w", seed, err)
+		return nil, fmt.Errorf("the node at %s sent no member list; it may be starting, or have neither Address nor Seeds: %w", seed, err)
 	}
 	return &list, nil
 }

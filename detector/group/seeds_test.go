@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/selftest/oldpeer"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -72,28 +73,22 @@ func TestSeedsAreChecked(t *testing.T) {
 	})
 }
 
-// Member 3 runs as in release 20c9781: it accepts only its Peers, and ignores
-// messages about addresses.
-func TestSeedsWithAnOldMember(t *testing.T) {
+func TestASeedOfAnOldReleaseIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startGroup(t, detector.Config{}, true)
 		defer c.close()
 		require.NoError(t, c.members[3].Close())
 		delete(c.members, 3)
 		h, err := host.Open(host.Config{
-			ID: 3, Cluster: "detector", Listen: peers[3], Peers: peers, MembersChange: true, Folder: c.disks[3].Folder(), Network: c.network.Host("node3"),
+			ID: 3, Cluster: "detector", Listen: peers[3], Peers: peers, MembersChange: true, Folder: c.disks[3].Folder(),
+			Network: oldpeer.Network(c.network.Host("node3")),
 		})
 		require.NoError(t, err)
 		defer func() { require.NoError(t, h.Close()) }()
-		protocol, err := detector.New(detector.Config{Members: []machine.NodeID{1, 2}})
-		require.NoError(t, err)
-		g, err := h.Recover(host.GroupConfig{ID: 1, Protocol: protocol, Codec: detector.Codec{}})
-		require.NoError(t, err)
-		require.NoError(t, g.Start(host.NewRunner(g, 1)))
 
-		require.ErrorContains(t, c.seeded(4, "node4", "node3:1"), "a release without seeds")
+		require.ErrorContains(t, c.seeded(4, "node4", "node3:1"), "release 7 (commit 15c13a1f2)")
+		require.ErrorContains(t, c.seeded(4, "node4", "node4:1", "node3:1"), "release 7 (commit 15c13a1f2)", "as the first seed")
 		require.NoError(t, c.seeded(4, "node4", "node3:1", "node1:1"))
-		c.agree(4)
 	})
 }
 

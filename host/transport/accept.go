@@ -52,17 +52,24 @@ func (t *Transport) welcome(raw net.Conn) {
 		t.handshakeFailed(host, err)
 		return
 	}
-	version, refused := t.judge(conn, theirs, isNode)
+	version, refused := t.judge(conn, theirs, t.versions.on(raw), isNode)
 	if refused != nil {
 		t.refusals.report(t.config.Logger, host, theirs.from, refused)
 		response := t.response(theirs, 0, refused)
-		rival := isNode && theirs.to == t.config.Self && refused.Reason.showsOtherCluster()
+		seeksThisNode := isNode && theirs.to == t.config.Self
+		rival := seeksThisNode && refused.Reason.showsOtherCluster()
 		if rival {
 			response.introduction = t.introduction(theirs.from)
 		}
 		response.write(conn) //nolint:errcheck // the connection ends anyway
 		if rival {
 			t.introduce(theirs)
+			t.config.Refused(theirs.from, theirs.address)
+		}
+		if isNode && refused.Reason == NoCommonVersion {
+			t.reportIncompatible(theirs, refused)
+		}
+		if seeksThisNode && refused.Reason == NoCommonVersion {
 			t.config.Refused(theirs.from, theirs.address)
 		}
 		// The origins are compared first, and so can hide the other node ID.
@@ -137,16 +144,16 @@ func (t *Transport) response(to *hello, version uint16, refused *RefusedError) *
 }
 
 // judge decides whether to accept the sender of a hello.
-func (t *Transport) judge(conn net.Conn, h *hello, isNode bool) (version uint16, refused *RefusedError) {
+func (t *Transport) judge(conn net.Conn, h *hello, offered versions, isNode bool) (version uint16, refused *RefusedError) {
 	wrongRole := t.config.TLS.require(conn, t.config.Cluster, t.config.roleFor(h))
-	version, ok := t.versions.common(h.versions)
+	version, ok := offered.common(h.versions)
 	switch {
-	case !ok:
-		return 0, refuse(NoCommonVersion, "node %d supports %v, but the connecting program supports %v", t.config.Self, t.versions, h.versions)
 	case h.cluster != t.config.Cluster:
 		return 0, refuse(OtherCluster, "node %d belongs to cluster %q, but the connecting program to %q", t.config.Self, t.config.Cluster, h.cluster)
 	case wrongRole != nil:
 		return 0, wrongRole
+	case !ok: // after the name and the role, so that this refusal is never about a stranger
+		return 0, t.refuseVersions(h, offered)
 	case h.purpose == forClient:
 		return version, nil
 	case h.origin != t.config.Origin:
@@ -221,12 +228,12 @@ func (t *Transport) listen(conn net.Conn, host string, theirs *hello, version ui
 	if theirs.purpose == forExpress {
 		from = p.express
 		defer p.openExpress()()
-	} else if version >= windowVersion {
+	} else if version > guardedVersion {
 		s.receipts = t.newReceipts()
 		from = s.receipts
 	}
 	deliver := func(b []byte) error { return handle(p.id, b) }
-	if theirs.purpose == forMessages && version >= fragmentVersion {
+	if theirs.purpose == forMessages && version > guardedVersion {
 		deliver = reassembling(deliver)
 	}
 	return t.hear(s, from, deliver)

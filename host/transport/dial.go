@@ -65,7 +65,7 @@ func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Con
 		return nil, nil, refused
 	}
 	if theirs.refusal != 0 {
-		return nil, theirs, &RefusedError{theirs.refusal, theirs.text}
+		return nil, theirs, refusalIn(theirs, ours)
 	}
 	// A response means that the node has accepted this end. Its identity is
 	// still checked here, because it may accept everyone.
@@ -73,7 +73,7 @@ func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Con
 	case theirs.version < ours.versions.least || theirs.version > ours.versions.most:
 		return nil, nil, refuse(NoCommonVersion, "the node at the other end chose version %d, but this one supports %v", theirs.version, ours.versions)
 	case theirs.cluster != ours.cluster:
-		return nil, nil, refuse(OtherCluster, "the node at the other end belongs to cluster %q, not %q", theirs.cluster, ours.cluster)
+		return nil, nil, refuseCluster(theirs.cluster, ours.cluster)
 	case ours.purpose != forClient && theirs.origin != ours.origin:
 		return nil, nil, refuseOrigin(theirs.from, theirs.origin, ours.from, ours.origin)
 	case ours.purpose != forClient && theirs.from != ours.to:

@@ -23,6 +23,8 @@
 //
 // Each connection starts with a handshake that checks the cluster name, the
 // protocol version and both node IDs. A mismatch causes a [RefusedError].
+// Nodes and clients of releases before release 7 are refused, except behind a
+// [Guard].
 //
 // A peer that hangs up or does not respond may be starting or shutting down. It
 // causes a warning in the log after 15 to 30 s, or when it has lost three

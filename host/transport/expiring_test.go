@@ -13,7 +13,7 @@ import (
 )
 
 func TestOnlyMessagesThatHaveNotBegunExpire(t *testing.T) {
-	for name, peer := range map[string]versions{"in a lane": ours, "without lanes": {1, fragmentVersion - 1}} {
+	for name, peer := range map[string]versions{"in a lane": ours, "without lanes": asGuarded} {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, 2, func(t *testing.T, c *cluster) {
 				sender := c.startPaired(peer)

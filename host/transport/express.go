@@ -15,8 +15,6 @@ import (
 const (
 	forExpress = forClient + 1
 	purposes   = forExpress + 1
-	// expressVersion is the first version with express connections.
-	expressVersion = 2
 	// expressBytes bounds the queue of an express connection.
 	expressBytes = 1 << 20
 )
@@ -76,10 +74,10 @@ func (p *peer) openExpress() (end func()) {
 	}
 }
 
-// acceptsExpress reports whether there is a connection for messages to a peer
-// that accepts express connections.
-func (p *peer) acceptsExpress() bool {
+// needsExpress reports whether there is a connection for messages, without
+// which the express connection is not used.
+func (p *peer) needsExpress() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.stats.Connected && p.stats.Version >= expressVersion
+	return p.stats.Connected
 }

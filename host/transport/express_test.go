@@ -40,15 +40,13 @@ func TestHeartbeatsOvertake(t *testing.T) {
 		"part":                       {ours, 1 << 20, true, "part xxxx beat"},
 		"no part on an idle link":    {ours, 1000, true, "xxxx beat"},
 		"part behind socket buffers": {ours, 200_000, true, "xxxx part beat"}, // the simulated link is FIFO
-		"released peer":              {versions{1, 1}, 1 << 20, false, "xxxx beat"},
+		"behind a guard":             {asGuarded, 1 << 20, false, "beat xxxx"},
 	} {
 		for from, to := range map[machine.NodeID]machine.NodeID{1: 2, 2: 1} {
 			t.Run(fmt.Sprint(name, " from ", from), func(t *testing.T) {
 				simulate(t, 2, func(t *testing.T, c *cluster) {
-					peer, err := start(c.config(to), test.peer)
-					require.NoError(t, err)
-					defer func() { require.NoError(t, peer.Close()) }()
-					c.start(from)
+					c.versions = test.peer
+					c.start(to, from)
 					c.net.Slow(host(from), host(to), 500_000)
 					c.send(from, to, strings.Repeat("x", test.bytes))
 					time.Sleep(time.Millisecond) // virtual

@@ -16,8 +16,6 @@ import (
 //	length, data            a piece of the payload of a message
 const (
 	fragmentTag = "\x80\x00"
-	// fragmentVersion is the first version with fragments.
-	fragmentVersion = 4
 	// maxFragment bounds the data that a sender puts into a fragment.
 	maxFragment = 512 << 10
 )

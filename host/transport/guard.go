@@ -18,6 +18,8 @@ import (
 // sends a message of more than maxBytes. Parts, and messages whose channel is
 // not below channels, are dropped without being buffered. Use Guard at both
 // ends. The accepting end declines flow control, which leaves only that of TCP.
+// The Network must return the result as it is, because the transport accepts a
+// connection without flow control only if it recognizes the Guard.
 func Guard(conn net.Conn, peer machine.NodeID, maxBytes int, channels uint8) net.Conn {
 	return &guard{Conn: conn, in: bufio.NewReader(conn), peer: peer, maxBytes: maxBytes, channels: min(channels, 0x80)}
 }
@@ -68,7 +70,7 @@ func (g *guard) checkHello() error {
 		g.channels = 0
 	}
 	// Receipts would not count the frames that are dropped here.
-	limitVersion(b, windowVersion-1)
+	limitVersion(b, guardedVersion)
 	g.greeted, g.allowed = true, len(b)
 	return nil
 }

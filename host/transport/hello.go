@@ -7,28 +7,8 @@ import (
 	"hash/crc32"
 	"io"
 
-	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/machine"
 )
-
-// Versions of the messages between nodes after the handshake. The handshake
-// itself can only grow: fields are added at its end, and unknown ones ignored.
-type versions struct{ least, most uint16 }
-
-var ours = versions{1, peerversion.Latest}
-
-func (v versions) String() string {
-	if v.least == v.most {
-		return fmt.Sprintf("version %d", v.least)
-	}
-	return fmt.Sprintf("versions %d to %d", v.least, v.most)
-}
-
-// common returns the highest version of both.
-func (v versions) common(w versions) (version uint16, ok bool) {
-	version = min(v.most, w.most)
-	return version, version >= max(v.least, w.least)
-}
 
 // purpose is what a connection is used for.
 type purpose uint8
@@ -41,6 +21,9 @@ const (
 
 // hello is the first message from either end. The response carries a version,
 // or a refusal and its explanation.
+//
+// It can only grow: fields are added at its end, and unknown ones ignored. So
+// every release can read a refusal, and report it.
 type hello struct {
 	versions versions
 	purpose  purpose
@@ -49,15 +32,13 @@ type hello struct {
 	cluster  string
 	kind     string // of client
 	origin   string // of the data of a node
-	// Older programs send neither of these.
-	settings string
+	settings string // Config.Settings
 	address  string // of the node that connects
-	// shared is Config.Shared. Release 2 does not send it.
-	shared string
+	shared   string // Config.Shared
 	// expects is the hexadecimal directory ID with which the node that connects knows
-	// the other, or "". Releases up to 5 do not send it.
+	// the other, or "".
 	expects string
-	// introduction is the text of an introducer. Releases up to 6 do not send it.
+	// introduction is the text of an introducer.
 	introduction string
 
 	version uint16
@@ -149,6 +130,8 @@ func decodeHello(b []byte) (*hello, error) {
 	}
 	b = b[helloFixed:]
 	for _, s := range []*string{&h.cluster, &h.kind, &h.text, &h.origin, &h.settings, &h.address, &h.shared, &h.expects, &h.introduction} {
+		// The hello of an old release ends early. It is decoded so that its refusal
+		// can give the reason, and because a Guard accepts it.
 		if len(b) == 0 && (s == &h.settings || s == &h.shared || s == &h.expects || s == &h.introduction) {
 			break
 		}

@@ -16,10 +16,9 @@ type paired struct{ Handler }
 func (paired) Lane(channel uint64) (uint64, bool) { return channel / 2, channel != 0 }
 
 // startPaired starts node 1 with lanes, and a slow link to node 2.
-func (c *cluster) startPaired(peer versions) *Transport {
-	receiver, err := start(c.config(2), peer)
-	require.NoError(c.t, err)
-	c.t.Cleanup(func() { require.NoError(c.t, receiver.Close()) })
+func (c *cluster) startPaired(v versions) *Transport {
+	c.versions = v
+	c.run(c.config(2))
 	config := c.config(1)
 	config.Handler = paired{config.Handler}
 	sender := c.run(config)
@@ -34,10 +33,10 @@ func TestOnlyOtherLanesOvertakeALargeMessage(t *testing.T) {
 		large, small uint64 // channels
 		overtakes    bool
 	}{
-		"another lane":  {ours, 2, 4, true},
-		"the same lane": {ours, 2, 3, false},
-		"no lane":       {ours, 0, 4, false},
-		"an older peer": {versions{1, fragmentVersion - 1}, 2, 4, false},
+		"another lane":   {ours, 2, 4, true},
+		"the same lane":  {ours, 2, 3, false},
+		"no lane":        {ours, 0, 4, false},
+		"behind a guard": {asGuarded, 2, 4, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, 2, func(t *testing.T, c *cluster) {

@@ -41,7 +41,7 @@ func TestOriginIsComparedAtBothEnds(t *testing.T) {
 	go func() {
 		h, err := readHello(there)
 		if err == nil {
-			err = (&hello{versions: ours, version: 1, from: 2, to: h.from, cluster: h.cluster, origin: "BACKUP"}).write(there)
+			err = (&hello{versions: ours, version: ours.most, from: 2, to: h.from, cluster: h.cluster, origin: "BACKUP"}).write(there)
 		}
 		if err != nil {
 			t.Error(err)

@@ -239,11 +239,11 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	if why == forExpress {
 		defer p.openExpress()()
 		handle = func(b []byte) error { return p.t.message(p.id, b) }
-	} else if answer.version >= windowVersion {
+	} else if answer.version > guardedVersion {
 		s.window = p.t.newWindow()
 		handle = s.window.acknowledge
 	}
-	if m, ok := p.t.config.Handler.(multiplexer); ok && why == forMessages && answer.version >= fragmentVersion {
+	if m, ok := p.t.config.Handler.(multiplexer); ok && why == forMessages && answer.version > guardedVersion {
 		defer p.messages.openLanes(m, s.window)()
 	}
 	err = p.use(s, from, handle, idle)
@@ -286,7 +286,7 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, 
 		expects = h.DirectoryOf(p.id)
 	}
 	return greet(ctx, raw, c.TLS, &hello{
-		versions: p.t.versions, purpose: why, from: c.Self, to: p.id, folder: c.Folder, cluster: c.Cluster, origin: c.Origin,
+		versions: p.t.versions.on(raw), purpose: why, from: c.Self, to: p.id, folder: c.Folder, cluster: c.Cluster, origin: c.Origin,
 		settings: c.Settings, shared: c.Shared, address: p.t.lookUp(c.Self), expects: expects,
 		introduction: p.t.introduction(p.id),
 	})

@@ -17,7 +17,8 @@ type Reason uint8
 
 // The reasons.
 const (
-	// NoCommonVersion means that the two ends share no protocol version.
+	// NoCommonVersion means that the two ends share no protocol version, as
+	// when one of them runs a release before release 7.
 	NoCommonVersion Reason = iota + 1
 	// OtherCluster means that the two ends have different cluster names.
 	OtherCluster
@@ -89,6 +90,11 @@ func (e *RefusedError) Unwrap() error { return e.Reason }
 
 func refuse(r Reason, format string, args ...any) *RefusedError {
 	return &RefusedError{r, fmt.Sprintf(format, args...)}
+}
+
+// refuseCluster is for a node that responds with another cluster name.
+func refuseCluster(found, expected string) *RefusedError {
+	return refuse(OtherCluster, "the node at the other end belongs to cluster %q, not %q", found, expected)
 }
 
 // refuseOrigin is for two nodes whose data do not belong together.

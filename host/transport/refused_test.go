@@ -59,8 +59,8 @@ func TestScenarioH29_EachEndRefuses(t *testing.T) {
 		l, err := c.net.Host("n2").Listen(":1")
 		require.NoError(t, err)
 		for want, answer := range map[Reason]hello{
-			OtherCluster:    {version: 1, from: 2, cluster: "staging"},
-			OtherNode:       {version: 1, from: 3, cluster: "test"},
+			OtherCluster:    {version: ours.most, from: 2, cluster: "staging"},
+			OtherNode:       {version: ours.most, from: 3, cluster: "test"},
 			NoCommonVersion: {version: ours.most + 1, from: 2, cluster: "test"},
 		} {
 			go func() {

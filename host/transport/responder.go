@@ -10,8 +10,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Responder is for Tenet's own services. It has what a node of any release tells a
-// client about itself in the handshake.
+// Responder is for Tenet's own services. It has what a node tells a client
+// about itself in the handshake.
 type Responder struct {
 	Node   machine.NodeID
 	Folder [16]byte

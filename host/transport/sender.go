@@ -70,7 +70,7 @@ func (p *peer) takeNeed(why purpose) bool {
 	default:
 	}
 	if why == forExpress {
-		return p.acceptsExpress()
+		return p.needsExpress()
 	}
 	queued, _, _ := p.senders[why].from.counts()
 	return requested || queued > 0 || why == forMessages && p.kept.Load()

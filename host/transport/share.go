@@ -135,7 +135,7 @@ func beginsWith(in *bufio.Reader, prefix string) (bool, error) {
 }
 
 // isNodeClientHello reports whether a TLS handshake begins like those of TLS.client.
-// A protocol name of our own would be clearer, but released programs send none.
+// A protocol name of our own would be clearer, but release 7 sends none.
 func isNodeClientHello(conn readOnlyConn) bool {
 	matches := false
 	inspect := func(hello *tls.ClientHelloInfo) (*tls.Config, error) {

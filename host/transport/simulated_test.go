@@ -14,19 +14,24 @@ import (
 
 // cluster is some nodes on a simulated network: node 1 on host n1, and so on.
 type cluster struct {
-	t     *testing.T
-	net   *transporttest.Net
-	log   *journal
-	size  int
-	nodes map[machine.NodeID]*Transport
-	inbox map[machine.NodeID]*inbox
+	t    *testing.T
+	net  *transporttest.Net
+	log  *journal
+	size int
+	// versions are those that start and run offer.
+	versions versions
+	nodes    map[machine.NodeID]*Transport
+	inbox    map[machine.NodeID]*inbox
 }
+
+// asGuarded makes a node use the version of a connection behind a Guard.
+var asGuarded = versions{guardedVersion, guardedVersion}
 
 // simulate runs a test in virtual time.
 func simulate(t *testing.T, size int, test func(t *testing.T, c *cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t, net: transporttest.New(1), log: &journal{}, size: size,
+		c := &cluster{t: t, net: transporttest.New(1), log: &journal{}, size: size, versions: ours,
 			nodes: map[machine.NodeID]*Transport{}, inbox: map[machine.NodeID]*inbox{}}
 		for id := range size {
 			c.net.Host(host(machine.NodeID(id + 1)))
@@ -64,7 +69,7 @@ func (c *cluster) start(ids ...machine.NodeID) {
 
 func (c *cluster) run(config Config) *Transport {
 	c.t.Helper()
-	node, err := Start(config)
+	node, err := start(config, c.versions)
 	require.NoError(c.t, err)
 	c.t.Cleanup(func() { require.NoError(c.t, node.Close()) })
 	c.nodes[config.Self] = node

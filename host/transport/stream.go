@@ -17,7 +17,7 @@ type stream struct {
 	net.Conn
 	rt      *sched.Scheduler
 	silence time.Duration // after which the other end counts as vanished
-	// From windowVersion on, the end that sends messages or parts has a window,
+	// Except behind a Guard, the end that sends messages or parts has a window,
 	// and the other end has receipts.
 	window   *window
 	receipts *receipts

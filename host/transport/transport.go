@@ -47,7 +47,7 @@ type Config struct {
 	// text is rejected, unless it is a known peer that sends none.
 	Settings string
 	// Shared, at most 1,024 bytes, is sent in the handshake and passed to the
-	// peer's Compare. Release 2 ignores it and sends "".
+	// peer's Compare.
 	Shared string
 	// Compare returns an error if a peer must be refused because of its Shared.
 	// It must not block. nil accepts all peers.

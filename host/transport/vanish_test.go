@@ -45,7 +45,7 @@ func TestScenarioH27_APeerThatVanishedIsNoticed(t *testing.T) {
 // nothing. A write to it ends, and messages are not kept forever.
 func TestScenarioH27_WritesToAPeerThatReadsNothingEnd(t *testing.T) {
 	t.Run("with a window", func(t *testing.T) { writeToStuckPeer(t, ours) })
-	t.Run("without one", func(t *testing.T) { writeToStuckPeer(t, versions{1, windowVersion - 1}) })
+	t.Run("without one", func(t *testing.T) { writeToStuckPeer(t, asGuarded) })
 }
 
 func writeToStuckPeer(t *testing.T, v versions) {
@@ -54,9 +54,8 @@ func writeToStuckPeer(t *testing.T, v versions) {
 		gate := make(chan struct{})
 		defer close(gate)
 		stuck.Handler = &gated{c.inbox[2], gate}
-		two, err := start(stuck, v)
-		require.NoError(t, err)
-		t.Cleanup(func() { require.NoError(t, two.Close()) })
+		c.versions = v
+		c.run(stuck)
 		c.start(1)
 		c.send(1, 2, "wait")
 		c.send(1, 2, strings.Repeat("x", 1<<20))

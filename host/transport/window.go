@@ -15,8 +15,6 @@ import (
 // messages or parts limits its bytes in flight by the delay that they cause.
 // It measures one way, so that traffic in the other direction does not slow it.
 const (
-	// windowVersion is the first version with receipts.
-	windowVersion = 3
 	// unit is the number of bytes in which receipts and windows are counted.
 	unit = 4 << 10
 	// initialWindow, which is about that of TCP, and minWindow are in units.

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"os"
 	"testing"
 	"testing/synctest"
@@ -78,41 +77,19 @@ func TestFalseTimesInReceiptsKeepTheWindowInBounds(t *testing.T) {
 
 func TestAPeerWithoutReceiptsExchangesLargeMessages(t *testing.T) {
 	simulate(t, 2, func(t *testing.T, c *cluster) {
-		old, err := start(c.config(2), versions{1, windowVersion - 1})
-		require.NoError(t, err)
-		defer func() { require.NoError(t, old.Close()) }()
-		c.start(1)
+		c.versions = asGuarded
+		c.start(1, 2)
 		require.Zero(t, c.transfer(large(1<<20)))
-		old.Send(1, 0, large(1<<20))
+		c.nodes[2].Send(1, 0, large(1<<20))
 		require.Len(t, c.received(1), 1)
 	})
 }
 
-// guarded accepts connections from node 1, and only its channel 0.
-type guarded struct {
-	Network
-	net.Listener
-}
-
-func (g guarded) Listen(address string) (_ net.Listener, err error) {
-	g.Listener, err = g.Network.Listen(address)
-	return g, err
-}
-
-func (g guarded) Accept() (net.Conn, error) {
-	conn, err := g.Listener.Accept()
-	if err != nil {
-		return nil, err
-	}
-	return Guard(conn, 1, 1<<20, 1), nil
-}
-
 func TestFramesThatAGuardDropsDoNotFillTheWindow(t *testing.T) {
 	simulate(t, 2, func(t *testing.T, c *cluster) {
-		config := c.config(2)
-		config.Network = guarded{Network: config.Network}
-		c.run(config)
-		c.start(1)
+		c.runGuarded(2, 1)
+		c.runGuarded(1, 2)
+		time.Sleep(2 * mostBackOff)
 		c.nodes[1].Send(2, 1, large(100_000))
 		c.send(1, 2, "next")
 		require.Equal(t, []string{"1 on 0: next"}, c.received(2))

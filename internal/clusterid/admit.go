@@ -35,6 +35,9 @@ func (v view) admit() Decision {
 	if d, ok := v.rejection(foreign); ok {
 		return d
 	}
+	if d, ok := v.incompatibility(); ok {
+		return d
+	}
 	if err := v.stillYields(); err != nil {
 		return Decision{Action: Stop, Reason: err}
 	}
@@ -225,6 +228,20 @@ func (v view) rejection(foreign reports) (_ Decision, ok bool) {
 	d := decide(Stop, "node %d is %w %v: %s. Start it on its own data directory, or see %s",
 		v.Self.ID, ErrRejected, rejecting.ids(), v.difference(rejecting[0]), seeLostDisk)
 	d.RejectedBy = rejecting
+	return d, true
+}
+
+// incompatibility stops a node that is about to found a cluster beside nodes that it
+// cannot ask for their data. A node that has a cluster goes on without them.
+func (v view) incompatibility() (_ Decision, ok bool) {
+	founds := (v.Empty || v.Founding) && !v.established()
+	if v.Incompatible == nil || !founds {
+		return Decision{}, false
+	}
+	d := decide(Stop, "node %d has no data, and does not found a cluster, because nodes %v may have one: %w",
+		v.Self.ID, reports(v.IncompatibleNodes).ids(), v.Incompatible)
+	// They may be down at its next start, for their upgrade.
+	d.YieldedTo = v.IncompatibleNodes
 	return d, true
 }
 

@@ -84,6 +84,11 @@ type Facts struct {
 	Blind bool
 	// Mute has the addresses that have accepted a connection, but sent no report.
 	Mute []string
+	// Incompatible is the refusal of a node with this cluster's name that shares no
+	// protocol version with this one, or nil. Such a node sends no report, but may have
+	// the cluster's data. A host also lists these nodes, in IncompatibleNodes.
+	Incompatible      error
+	IncompatibleNodes []Report
 	// Patient means that the node has looked for others long enough to start alone.
 	Patient bool
 	// Removed means that the node's removal is committed, and Outdated that its data

@@ -185,10 +185,6 @@ func TestAnEmptyNamedNode(t *testing.T) {
 			s.Seeds = 2
 			s.Self.Name = "name3"
 		}, "Join", ""},
-		{"an older release sends no seeds", func(s *situation) {
-			s.add(stranger(4))
-			s.reports[1].Seeds = nil
-		}, "Join", ""},
 	})
 }
 

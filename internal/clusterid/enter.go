@@ -53,6 +53,9 @@ func (v view) defects() bool {
 	if !v.Self.Untried || v.reports.of(v.Self.Cluster).any(hasQuorum) {
 		return false
 	}
+	if v.Incompatible != nil {
+		return false // that node may be the leader of its own cluster
+	}
 	return v.reports.any(func(r Report) bool {
 		if v.Self.restoredAlone() {
 			// An operator has chosen its data, so only an equal replaces it.
@@ -80,6 +83,9 @@ func (v view) startRestored() Decision {
 	}
 	for _, name := range v.Self.Founders {
 		silent := len(v.named(name)) == 0
+		if silent && v.Incompatible != nil {
+			return decide(Wait, "the founder %q may have restored the same backup, and a node cannot be asked: %w", name, v.Incompatible)
+		}
 		if silent && (!v.Patient || v.JoinOnly) {
 			return decide(Wait, "the founder %q does not respond, and may have restored the same backup: "+
 				"start it, or unset -join-only", name)
@@ -157,6 +163,8 @@ func (v view) found() Decision {
 		return Decision{Action: Wait, Reason: SameName(v.Self, namesakes[0])}
 	case slices.Contains(v.Self.Met.Nodes, v.Self.ID):
 		return Decision{Action: Found} // it has agreed to found that cluster
+	case v.Incompatible != nil:
+		return decide(Wait, "a node that may have the cluster's data cannot be asked: %w", v.Incompatible)
 	case v.JoinOnly:
 		return decide(Wait, "no member responds, and this node must not found a cluster: "+
 			"start a member or, at the first deployment, unset -join-only")

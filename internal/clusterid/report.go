@@ -18,8 +18,8 @@ type Cluster struct {
 	// Directories has the IDs of the data directories with which the node knows itself
 	// and others. Unrelated clusters often agree in everything else.
 	Directories map[machine.NodeID]string `json:"directories,omitempty"`
-	// Directory repeats the entry of a sole initial member. Releases up to 5
-	// store and send only that.
+	// Directory is the entry of a sole initial member. Named nodes store and send
+	// only that for such a cluster.
 	Directory string `json:"directory,omitempty"`
 }
 
@@ -88,7 +88,7 @@ type Report struct {
 	// The following are those of a named node.
 	Name     string   `json:"name"`
 	Founders []string `json:"founders"`
-	// Seeds are the configured ones, sorted. Releases up to 5 send none.
+	// Seeds are the configured ones, sorted.
 	Seeds []string `json:"seeds,omitempty"`
 	// Proposal has the node IDs with which an empty founder offers to found a cluster,
 	// in ascending order.
@@ -100,7 +100,6 @@ type Report struct {
 	// admission, or was restored and has not started.
 	Untried bool `json:"untried,omitempty"`
 	// Entering means that the node's host has not accepted its data directory yet.
-	// Releases up to 6 do not send it.
 	Entering bool `json:"entering,omitempty"`
 	// Lost is Log.Lost, if the node leads a quorum without those members.
 	Lost map[machine.NodeID]uint64 `json:"lost,omitempty"`
@@ -147,9 +146,6 @@ func (r Report) isFounder() bool { return slices.Contains(r.Founders, r.Name) }
 
 // sharesSeed reports whether two named nodes may have been configured for one cluster.
 func (r Report) sharesSeed(other Report) bool {
-	if len(r.Seeds) == 0 || len(other.Seeds) == 0 {
-		return true // an older release
-	}
 	return slices.ContainsFunc(r.Seeds, func(seed string) bool { return slices.Contains(other.Seeds, seed) })
 }
 

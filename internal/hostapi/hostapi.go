@@ -60,7 +60,7 @@ type Host interface {
 	AdmitReserved(bytes int) error
 
 	// FullPeers returns the peers that have announced a full log, with their causes, or
-	// nil. Release 6 announces nothing.
+	// nil.
 	FullPeers() map[machine.NodeID]string
 
 	// PeersWithoutRoom is FullPeers, and also returns the peers that have no room for commands

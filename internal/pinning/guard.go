@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"slices"
 	"sync"
@@ -184,12 +183,12 @@ func (g *Guard) fetch(ctx context.Context, address string) (Report, error) {
 	switch {
 	case ctx.Err() != nil:
 		return Report{}, ctx.Err()
-	case errors.Is(err, io.EOF):
-		return node, nil // an old release
 	case err != nil:
 		return Report{}, err
 	case !r.lists(node):
 		return Report{}, errors.New("the report lacks its sender")
+	case len(r.Initial) == 0:
+		return Report{}, errors.New("the report lacks the initial members")
 	}
 	return r, nil
 }
@@ -245,14 +244,12 @@ func (g *Guard) check(ctx context.Context, address string, node Report, fetch fu
 func identify(node Report, fetch func() (Report, error)) (Report, error) {
 	for range maxFetches {
 		r, err := fetch()
-		switch {
-		case err != nil:
+		if err != nil {
 			return Report{}, err
-		case r.lists(node) && r.Origin == node.Origin:
+		}
+		if r.lists(node) && r.Origin == node.Origin {
 			r.Node = node.Node
 			return r, nil
-		case r.oldRelease():
-			return node, nil
 		}
 	}
 	return Report{}, errors.New("the address leads to nodes that do not know each other")
@@ -279,7 +276,7 @@ func (g *Guard) needsReports() bool { return g.config.Home == nil && !sufficient
 
 // sufficient reports whether a client knows enough directories. Until then, each report
 // may add some.
-func sufficient(own *Report) bool { return own != nil && !own.oldRelease() && own.established() }
+func sufficient(own *Report) bool { return own != nil && own.established() }
 
 // stays reports whether a node belongs to the client's cluster, and if so learns from it.
 func (g *Guard) stays(node Report) bool {

@@ -18,8 +18,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Kind is the kind of connection on which a host sends its Report. Releases up to
-// 5 close such a connection.
+// Kind is the kind of connection on which a host sends its Report.
 const Kind = "host: report for a client"
 
 const (
@@ -33,8 +32,7 @@ const (
 
 // Report is what a node knows about its cluster. It is sent as JSON.
 //
-// For a node of an old release, a client has only the handshake: Node, Origin, and the
-// node's own directory.
+// A handshake supplies a part of one: Node, Origin, and the node's own directory.
 type Report struct {
 	Node   machine.NodeID `json:"node"`
 	Origin string         `json:"origin"`
@@ -52,9 +50,6 @@ func (r Report) Send(rt *sched.Scheduler, conn net.Conn) {
 	_ = conn.SetDeadline(rt.Now().Add(reportTimeout))
 	_ = json.NewEncoder(conn).Encode(r) // the client reports what is missing
 }
-
-// oldRelease reports whether r comes from a handshake alone.
-func (r Report) oldRelease() bool { return len(r.Initial) == 0 }
 
 // established reports whether the node has met enough peers for a quorum. One that has
 // not may be on an empty disk that its peers will reject.
@@ -87,14 +82,12 @@ func (r Report) includes(other Report) bool {
 	switch {
 	case r.Origin != other.Origin:
 		return false
-	case r.lists(other), r.oldRelease() && other.oldRelease():
+	case r.lists(other):
 		return true
 	case equal > 0 || different > 0:
 		// One may differ within a cluster: members that never met a node's first
 		// directory accept its second.
 		return equal > different
-	case r.oldRelease() || other.oldRelease():
-		return true // they cannot be compared
 	}
 	// Any two majorities of the initial members overlap. Only before r has one can a
 	// node of its cluster have a quorum without a directory that r knows.
@@ -104,10 +97,7 @@ func (r Report) includes(other Report) bool {
 // recoveredFrom reports whether r's cluster began as a node of the other one. A recovery
 // changes the origin, and keeps the data directory.
 func (r Report) recoveredFrom(other Report) bool {
-	survivor := r.Node
-	if !r.oldRelease() {
-		survivor = r.Initial[0] // a recovered cluster has only one
-	}
+	survivor := r.Initial[0] // a recovered cluster has only one
 	later := datadir.Recoveries(r.Origin) > datadir.Recoveries(other.Origin)
 	directory := r.Directories[survivor]
 	return directory != "" && directory == other.Directories[survivor] && later
@@ -115,10 +105,7 @@ func (r Report) recoveredFrom(other Report) bool {
 
 // with returns what a client knows after it has accepted another node of its cluster.
 func (r Report) with(other Report) Report {
-	switch {
-	case other.oldRelease() && !r.oldRelease():
-		return r // the node was accepted without evidence
-	case r.oldRelease(), len(r.Directories) > maxDirectories:
+	if len(r.Directories) > maxDirectories {
 		return other
 	}
 	all := maps.Clone(r.Directories)

@@ -27,10 +27,6 @@ func alone(node machine.NodeID, directory, origin string) Report {
 	return Report{Node: node, Origin: origin, Initial: []machine.NodeID{node}, Directories: map[machine.NodeID]string{node: directory}}
 }
 
-func old(node machine.NodeID, directory string) Report {
-	return Report{Node: node, Directories: map[machine.NodeID]string{node: directory}}
-}
-
 // found returns a poll of a client whose members are at p, q and r. The strings have a
 // letter for each address.
 func found(given string, at map[string]Report) Poll {
@@ -114,20 +110,13 @@ func TestDecide(t *testing.T) {
 		"first: beside an empty disk":       {nil, own, found("pqr", at{"p": empty, "q": own}), Follow},
 		"first: recovered, with a leftover": {nil, recovered, found("pqr", at{"p": own, "q": recovered}), Follow},
 		"first: that leftover":              {nil, own, found("pqr", at{"p": own, "q": recovered}), Refuse},
-
-		"old: a new member":         {own: &own, node: old(4, "d"), want: Stay},
-		"old: a stranger":           {&own, old(3, "z"), found("pqr", at{"r": old(3, "z")}), Refuse},
-		"old: all nodes":            {own: new(old(1, "a")), node: old(1, "x"), want: Stay},
-		"old: an upgraded member":   {own: new(old(1, "a")), node: numbered(2, "abc"), want: Stay},
-		"old: an upgraded stranger": {new(old(1, "a")), other, found("pqr", at{"r": other}), Refuse},
 	} {
 		t.Run(name, func(t *testing.T) { require.Equal(t, test.want, Decide(test.own, test.node, test.poll)) })
 	}
 }
 
-func TestAClientLearnsOnlyFromEvidence(t *testing.T) {
+func TestAClientCollectsDirectories(t *testing.T) {
 	own := numbered(1, "abc")
-	require.Equal(t, own, own.with(old(4, "x")))
 	require.Equal(t, numbered(4, "abcd"), own.with(numbered(4, "--cd")))
 }
 

@@ -23,6 +23,9 @@ func (r *Roster) Arrive(ctx context.Context, h *host.Host) error {
 		if err := h.Err(); err != nil {
 			return err
 		}
+		if s.incompatible != nil {
+			d.Reason = fmt.Errorf("%w; %w", s.incompatible, d.Reason)
+		}
 		if ctx.Err() != nil {
 			return fmt.Errorf("the node %q was waiting for its cluster: %w: %w", r.config.Name, d.Reason, ctx.Err())
 		}

@@ -72,6 +72,9 @@ type survey struct {
 	// mute are the addresses of nodes that have accepted a connection, but sent
 	// no card. They have no name, or are starting.
 	mute []string
+	// incompatible is the refusal of a node that shares no protocol version with this
+	// one, or nil.
+	incompatible error
 	// failures describe the requests that have failed.
 	failures []string
 	// blind means that no lookup of a seed has had an answer, and no node has responded.

@@ -131,17 +131,18 @@ func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 	}
 	self := r.card()
 	facts := clusterid.Facts{
-		Stage:      clusterid.Entering,
-		Self:       self.Report,
-		JoinOnly:   r.config.JoinOnly,
-		Seeds:      s.seeds,
-		SelfSeeded: s.selfSeeded,
-		Blind:      s.blind,
-		Mute:       s.mute,
-		Patient:    patient,
-		Removed:    self.with(within(self.Cluster, s.cards)).removed(self.ID),
-		Outdated:   r.stored.Overtaken || r.outdated(),
-		Yielded:    yielded,
+		Stage:        clusterid.Entering,
+		Self:         self.Report,
+		JoinOnly:     r.config.JoinOnly,
+		Seeds:        s.seeds,
+		SelfSeeded:   s.selfSeeded,
+		Blind:        s.blind,
+		Mute:         s.mute,
+		Incompatible: cmp.Or(s.incompatible, r.incompatibleCaller()),
+		Patient:      patient,
+		Removed:      self.with(within(self.Cluster, s.cards)).removed(self.ID),
+		Outdated:     r.stored.Overtaken || r.outdated(),
+		Yielded:      yielded,
 	}
 	if facts.Removed {
 		var err error
@@ -261,4 +262,26 @@ func (l lobby) Serve(kind string, conn net.Conn) {
 	} else {
 		conn.Close()
 	}
+}
+
+// Incompatible records a call from a node that shares no protocol version with this one.
+// It may be a member that looks for this node, and that the seeds do not lead to.
+func (l lobby) Incompatible(kind string, refusal error) {
+	if kind != "" && kind != cardKind {
+		return // a client says nothing about a cluster
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.incompatible = refusal
+	l.incompatibleAt = l.rt.Now()
+}
+
+// incompatibleCaller returns the refusal of such a node if it still calls, or nil.
+func (r *Roster) incompatibleCaller() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.rt.Since(r.incompatibleAt) >= callLifetime {
+		return nil
+	}
+	return r.incompatible
 }

@@ -64,6 +64,10 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	for i, err := range failed {
 		cards[i].Listed = slices.Contains(seeds, targets[i])
 		switch {
+		case errors.Is(err, transport.NoCommonVersion):
+			s.incompatible = err
+			// Only the first failures are shown, and this one has a remedy.
+			s.failures = slices.Insert(s.failures, 0, err.Error())
 		case errors.Is(err, errNoCard):
 			s.mute = append(s.mute, targets[i])
 			s.failures = append(s.failures, err.Error())

@@ -43,6 +43,10 @@ type Roster struct {
 	rival    card
 	rivalAt  time.Time
 	problems []string
+	// incompatible is the last refusal of a caller without a common protocol version,
+	// and incompatibleAt its time.
+	incompatible   error
+	incompatibleAt time.Time
 	// undelivered is for the card.
 	undelivered bool
 	// seekers are the callers from other clusters that may be looking for this node.

@@ -3,11 +3,13 @@ package roster
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -126,8 +128,10 @@ func (k *keeper) observe(cards []card) situation {
 		if v.Demotes && present[m.ID] == "" {
 			awaited[m.ID] = m.Active || k.awaited[m.ID] || slices.Contains(k.config.Founders, k.stored.Names[m.ID])
 		}
+		// A member that is refused for its release is not dead: it needs an upgrade.
+		running := peers[m.ID].Connected || errors.Is(peers[m.ID].LastError, transport.NoCommonVersion)
 		// Without a leader, this node may be the one that is cut off.
-		if v.Leader != 0 && present[m.ID] == "" && !peers[m.ID].Connected {
+		if v.Leader != 0 && present[m.ID] == "" && !running {
 			since[m.ID] = cmp.Or(k.silentSince[m.ID], k.rt.Now())
 			silent[m.ID] = k.rt.Since(since[m.ID])
 		}

@@ -110,5 +110,5 @@ func (v View) member(id machine.NodeID) (Member, bool) {
 }
 
 // OwnServer makes a new *replicated.Server close with its only node, as after
-// replicated.Start. The released module replicated/hashicorp calls it.
+// replicated.Start. The module replicated/hashicorp calls it.
 func OwnServer(server interface{ CloseWithNode(private.Key) }) { server.CloseWithNode(private.Key{}) }

@@ -51,7 +51,7 @@ const (
 
 // A frame has a tag, a call ID of 8 bytes, a length of 4 bytes, both big-endian,
 // and a body. The server begins with tagAlive. Right before a request, the ID of a
-// tagAlive is the caller's remaining time in microseconds, which older servers ignore.
+// tagAlive is the caller's remaining time in microseconds.
 const (
 	tagAlive byte = iota + 1
 	tagRequest

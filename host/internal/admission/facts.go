@@ -46,6 +46,10 @@ func indexOf(targets []survey.Target, t survey.Target) int {
 
 func sameTarget(a, b survey.Target) bool { return a.ID == b.ID && a.Address == b.Address }
 
+func compareTargets(a, b survey.Target) int {
+	return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Address, b.Address))
+}
+
 func (l Local) addresses(reports []clusterid.Report) map[machine.NodeID]string {
 	table := map[machine.NodeID]string{}
 	for _, r := range reports {
@@ -63,9 +67,7 @@ func (l Local) reports(result survey.Result) (all []clusterid.Report) {
 		r.LastSeen = lastSeen(response, l.Node.ID, r.Predecessor)
 		all = append(all, r)
 	}
-	slices.SortFunc(all, func(a, b clusterid.Report) int {
-		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Address, b.Address))
-	})
+	slices.SortFunc(all, compareTargets)
 	return all
 }
 
@@ -91,12 +93,27 @@ func (l Local) facts(stage clusterid.Stage, own *survey.Description) clusterid.F
 	}
 }
 
+// incompatible returns the clusterid.Facts IncompatibleNodes and Incompatible.
+func incompatible(result survey.Result) (nodes []clusterid.Report, refusal error) {
+	if len(result.Refusals) == 0 {
+		return nil, nil
+	}
+	refusals := slices.SortedFunc(slices.Values(result.Refusals), func(a, b survey.Refusal) int {
+		return compareTargets(a.Target, b.Target)
+	})
+	for _, r := range refusals {
+		nodes = append(nodes, r.Target)
+	}
+	return nodes, refusals[0].Err
+}
+
 // hostFacts returns the facts of a host that has an identity.
 func (m *Monitor) hostFacts(stage clusterid.Stage, result survey.Result) clusterid.Facts {
 	c := &m.config
 	own := c.Describe()
 	f := c.facts(stage, own)
 	f.Founding = m.founding.Load()
+	f.IncompatibleNodes, f.Incompatible = incompatible(result)
 	seeds := m.seeds.Load()
 	f.Self.Seeds = seeds.Names
 	f.Seeds = seeds.Addresses

@@ -101,6 +101,7 @@ func (l Local) surveyAsEmpty(ctx context.Context) (FirstSurvey, error) {
 	}
 	facts := l.facts(clusterid.Opening, own)
 	facts.Empty = true
+	facts.IncompatibleNodes, facts.Incompatible = incompatible(first.result)
 	facts.Members = l.Node.Nodes()
 	facts.YieldedTo = survey.Sought(yieldedTo)
 	return first, l.execute(clusterid.Decide(facts, l.reports(first.result)))

@@ -25,7 +25,7 @@ func (m *Monitor) Introduction(peer machine.NodeID) string {
 	}
 	own := c.Describe()
 	alwaysAlone := len(own.Nodes) == 1 && len(own.DirectoryIDs) == 1
-	if !alwaysAlone || !own.HasQuorum() {
+	if !alwaysAlone || !own.Quorum {
 		return ""
 	}
 	// A handshake has room only for what the rules need.

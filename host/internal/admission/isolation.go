@@ -60,8 +60,7 @@ func refusal(f clusterid.Facts, own *survey.Description, result survey.Result, i
 }
 
 // blamesDirectory reports whether a handshake has failed because of this node's data
-// directory. Hosts of release 3 and earlier respond to a survey only if they are
-// Dynamic, but all send this text.
+// directory. That counts if the peer's response to the survey is late or lost.
 func blamesDirectory(err error, self machine.NodeID) bool {
 	return errors.Is(err, transport.NotAdmitted) && strings.Contains(err.Error(), directoryid.ChangedText(self))
 }

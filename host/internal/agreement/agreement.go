@@ -62,7 +62,6 @@ func New(rt *sched.Scheduler, c Config) *Agreement {
 		self:      c.Self,
 		own:       map[uint64]required{},
 		announced: map[machine.NodeID]map[uint64]settings.Values{},
-		legacy:    map[machine.NodeID]bool{},
 	}}
 }
 

@@ -19,7 +19,6 @@ type nowhere struct{}
 func (nowhere) Send(machine.NodeID, uint64, machine.Data) {}
 
 func TestWhenSettingsAreConfirmed(t *testing.T) {
-	const legacy = "legacy"
 	for name, c := range map[string]struct {
 		announced map[machine.NodeID]string
 		want      error
@@ -27,7 +26,6 @@ func TestWhenSettingsAreConfirmed(t *testing.T) {
 		"no peer has announced": {nil, context.Canceled},
 		"one peer differs":      {map[machine.NodeID]string{2: "wrong"}, context.Canceled},
 		"one peer agrees":       {map[machine.NodeID]string{2: "wrong", 3: "right"}, nil},
-		"an old release":        {map[machine.NodeID]string{2: legacy}, nil},
 		"both peers differ":     {map[machine.NodeID]string{2: "wrong", 3: "odd"}, settings.ErrDiffer},
 	} {
 		store, err := settings.Open(nil, settings.Config{Dir: disktest.New(1).Folder(), Life: lifecycle.New(nil, nil)})
@@ -44,11 +42,7 @@ func TestWhenSettingsAreConfirmed(t *testing.T) {
 		})
 		require.NoError(t, a.Require(7, []settings.Setting{{Name: "a", Value: "right"}}))
 		for peer, value := range c.announced {
-			if value == legacy {
-				require.NoError(t, a.CheckHandshake(peer, ""))
-			} else {
-				a.Receive(peer, map[uint64]settings.Values{7: {"a": value}})
-			}
+			a.Receive(peer, map[uint64]settings.Values{7: {"a": value}})
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()

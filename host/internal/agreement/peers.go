@@ -13,29 +13,13 @@ import (
 // CheckHandshake compares the settings in a peer's handshake with those of this node.
 // It is the transport's Compare.
 func (a *Agreement) CheckHandshake(peer machine.NodeID, shared string) error {
-	legacy := shared == "" // release 2 sends none
 	var theirs settings.Values
-	if !legacy {
+	if shared != "" { // it is optional in the transport
 		if err := json.Unmarshal([]byte(shared), &theirs); err != nil {
 			return fmt.Errorf("the settings of node %d cannot be read: %w", peer, err)
 		}
 	}
-	if err := settings.CompareNodes(a.config.Self, a.config.Shared, peer, theirs); err != nil {
-		return err
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.tally.legacy[peer] = legacy
-	a.notify()
-	return nil
-}
-
-// Upgraded reports whether a peer's last handshake was that of release 3 or later.
-func (a *Agreement) Upgraded(peer machine.NodeID) bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	legacy, known := a.tally.legacy[peer]
-	return known && !legacy
+	return settings.CompareNodes(a.config.Self, a.config.Shared, peer, theirs)
 }
 
 // ForgetPeer drops the settings of a peer, which sends them again if it reconnects.
@@ -43,7 +27,6 @@ func (a *Agreement) ForgetPeer(peer machine.NodeID) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.tally.announced, peer)
-	delete(a.tally.legacy, peer)
 }
 
 // Announce sends the settings of all groups to a peer.

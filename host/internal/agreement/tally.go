@@ -19,9 +19,6 @@ type tally struct {
 	own  map[uint64]required
 	// announced has the last announcement of each peer.
 	announced map[machine.NodeID]map[uint64]settings.Values
-	// legacy has an entry for each peer whose handshake was accepted. It is true for
-	// release 2, which announces nothing and counts as agreeing.
-	legacy map[machine.NodeID]bool
 }
 
 // difference returns how the settings of a group differ at a peer, or nil.
@@ -35,7 +32,7 @@ func (t *tally) verdict(group uint64, nodes []machine.NodeID) (confirmed bool, _
 	agreeing := 0
 	var differences []error
 	for _, id := range nodes {
-		if id == t.self || t.legacy[id] {
+		if id == t.self {
 			agreeing++
 			continue
 		}

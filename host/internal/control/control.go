@@ -15,10 +15,9 @@ import (
 )
 
 const (
-	// Channel carries each Message. Release 2 takes it for a channel of a group
-	// that does not run, and drops the messages.
+	// Channel carries each Message.
 	Channel uint64 = math.MaxUint64
-	// ProgressChannel carries each Progress. Older releases drop these likewise.
+	// ProgressChannel carries each Progress.
 	ProgressChannel = Channel - 1
 	// MaxGroup is the highest group ID whose channels are below those two.
 	MaxGroup = Channel/2 - 1

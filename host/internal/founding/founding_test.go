@@ -76,8 +76,8 @@ func TestJoin(t *testing.T) {
 		peer *survey.Description
 		want error
 	}{
-		"a new ID":    {&survey.Description{Nodes: initial, DirectoryIDs: table{1: "a"}}, nil},
-		"a used ID":   {&survey.Description{Nodes: initial, DirectoryIDs: table{1: "a", 2: "b"}}, clusterid.ErrUsedID},
+		"a new ID":    {&survey.Description{Node: 1, Nodes: initial, DirectoryIDs: table{1: "a"}}, nil},
+		"a used ID":   {&survey.Description{Node: 1, Nodes: initial, DirectoryIDs: table{1: "a", 2: "b"}}, clusterid.ErrUsedID},
 		"no response": {nil, founding.ErrNoResponse},
 	} {
 		s := startOf(node.Config{ID: 2, Cluster: "test", Dynamic: true, Join: true, Peers: table{1: "one:1"}})

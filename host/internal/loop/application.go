@@ -33,12 +33,6 @@ type postponer interface {
 	Postpone(machine.Timer) time.Duration
 }
 
-// withholder is an Application that drops its machine's messages to some nodes.
-type withholder interface {
-	// Withholds is called for each message.
-	Withholds(_ private.Key, to machine.NodeID) bool
-}
-
 // waker is an Application whose machine goes quiet when it is idle, and tells its peers
 // to do the same.
 type waker interface {

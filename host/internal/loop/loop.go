@@ -80,11 +80,10 @@ type Loop struct {
 
 	app Application
 	// Each of these is the application if that implements the interface, or else nil.
-	mediator   mediator
-	postponer  postponer
-	withholder withholder
-	waker      waker
-	sizer      sizer
+	mediator  mediator
+	postponer postponer
+	waker     waker
+	sizer     sizer
 
 	summarizer *summary.Summarizer
 	timers     *timers.Set
@@ -138,7 +137,6 @@ func (l *Loop) Run(app Application) {
 	l.app = app
 	l.mediator, _ = app.(mediator)
 	l.postponer, _ = app.(postponer)
-	l.withholder, _ = app.(withholder)
 	l.waker, _ = app.(waker)
 	l.sizer, _ = app.(sizer)
 

@@ -89,9 +89,6 @@ func (l *Loop) send(to machine.NodeID, m machine.Message) {
 		c.Inbox.Put(inbox.Event{Kind: inbox.Receive, From: to, Message: m})
 		return
 	}
-	if l.withholds(to) {
-		return
-	}
 	if withPart, ok := m.(machine.PartMessage); ok {
 		l.sendPart(to, withPart)
 		return
@@ -102,8 +99,4 @@ func (l *Loop) send(to machine.NodeID, m machine.Message) {
 	if m != nil {
 		l.pacing.Send(to, m)
 	}
-}
-
-func (l *Loop) withholds(to machine.NodeID) bool {
-	return l.withholder != nil && l.withholder.Withholds(private.Key{}, to)
 }

@@ -46,7 +46,7 @@ func (l *Loop) repeatLostPart(to machine.NodeID) {
 	}
 	// Without a connection, the copy would count as lost too, and each response to it
 	// would cause another.
-	if l.config.Connected(to) && !l.withholds(to) {
+	if l.config.Connected(to) {
 		l.sendPart(to, l.lostParts[i].message)
 	}
 }

@@ -53,8 +53,8 @@ func (c Config) Reachable() bool {
 	return name != "localhost" && !net.ParseIP(name).IsLoopback()
 }
 
-// SettingsText returns Settings, marked if the cluster is restored. Release 2
-// compares the text, and so refuses the mark.
+// SettingsText returns Settings, marked if the cluster is restored. The nodes of
+// release 7 compare the text byte for byte, so the mark keeps its wording.
 func (c Config) SettingsText(id identity.Identity) string {
 	if !id.Restored {
 		return c.Settings
@@ -71,8 +71,7 @@ func (c Config) HandshakeSettings(id identity.Identity) string {
 	return strings.TrimPrefix(fmt.Sprintf("%s, first nodes %v", c.SettingsText(id), id.Nodes), ", ")
 }
 
-// HandshakeShared returns the settings that peers compare by name. It is never "",
-// which marks release 2.
+// HandshakeShared returns the settings that peers compare by name.
 func (c Config) HandshakeShared() string {
 	text, _ := json.Marshal(c.Shared) // it has only strings
 	return string(text)

@@ -72,8 +72,7 @@ func (p *Poller) CheckQuorum(ctx context.Context, group uint64, nodes []machine.
 				available++
 			}
 		case <-sched.Wait(p.rt, ctx.Done()):
-			// A silent peer counts if both directions are connected: its link may be
-			// slow, and older releases never respond.
+			// A silent peer counts if both directions are connected: its link may be slow.
 			available += p.countInbound(awaited)
 			awaited = nil
 		}

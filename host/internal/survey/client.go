@@ -56,10 +56,10 @@ func (r Response) Report() clusterid.Report {
 	report := r.Target
 	report.ID = r.Node
 	report.Cluster = r.Cluster()
-	report.Quorum = r.HasQuorum() || r.Withdrawn
+	report.Quorum = r.Quorum || r.Withdrawn
 	report.Withdrawn = r.Withdrawn
 	report.Voters = r.Voters
-	if len(r.Voters) == 0 { // an older release
+	if len(r.Voters) == 0 { // a node that joins may know no member yet
 		report.Voters = []machine.NodeID{r.Node}
 	}
 	if r.Age != nil {
@@ -86,9 +86,6 @@ func (c Client) fetch(ctx context.Context, target Target, own *Description) (Res
 		return Response{}, fmt.Errorf("the node at %s does not accept new nodes: %w", target.Address, err)
 	}
 	r.Received = rt.Now()
-	if r.Node == 0 {
-		r.Node = target.ID // releases up to 3 do not name themselves
-	}
 	if own != nil && r.Node == target.ID {
 		own.Send(rt, conn)
 	}

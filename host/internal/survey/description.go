@@ -29,12 +29,12 @@ type Description struct {
 	// replaced.
 	DirectoryIDs map[machine.NodeID]string `json:"folders"`
 	Addresses    map[machine.NodeID]string `json:"addresses"`
-	// Shared has the settings of the handshake. Release 2 sends none.
+	// Shared has the settings of the handshake.
 	Shared settings.Values `json:"shared"`
 	// Restored is Identity.Restored.
 	Restored bool `json:"restored,omitempty"`
 
-	// Releases up to 3 send none of the following. Node is the sender.
+	// Node is the sender.
 	Node machine.NodeID `json:"node,omitempty"`
 	// Age is the least time since the cluster was founded, or nil if that is unknown.
 	// Unlike a date, it does not need synchronized clocks.
@@ -48,19 +48,17 @@ type Description struct {
 	// Overridden has the advertised addresses that differ from Addresses.
 	Overridden map[machine.NodeID]string `json:"overridden,omitempty"`
 
-	// Quorum means that the sender reaches a quorum of its cluster. Releases up to
-	// 4 do not send it.
-	Quorum *bool `json:"quorum,omitempty"`
+	// Quorum means that the sender reaches a quorum of its cluster. It is sent even if
+	// it is false, or else release 7 would infer it from Connected.
+	Quorum bool `json:"quorum"`
 
-	// Releases up to 5 send none of the following. Voters are those of the
-	// sender's cluster, or all its members.
+	// Voters are those of the sender's cluster, or all its members.
 	Voters []machine.NodeID `json:"voters,omitempty"`
-	// Withdrawn means that the sender is about to give way. It then claims no quorum, so
-	// that older releases do not give way to it either.
+	// Withdrawn means that the sender is about to give way. It then claims no quorum.
 	Withdrawn bool `json:"withdrawn,omitempty"`
 
 	// Silences has the time since the sender last saw each of its present and former
-	// peers. Releases up to 6 do not send it.
+	// peers.
 	Silences map[machine.NodeID]time.Duration `json:"silences,omitempty"`
 }
 
@@ -108,15 +106,6 @@ func (d *Description) Cluster() clusterid.Cluster {
 	return clusterid.Cluster{Origin: d.Origin, Nodes: d.Nodes, Directories: d.DirectoryIDs}
 }
 
-// HasQuorum reports whether the sender reaches a quorum of its cluster.
-func (d *Description) HasQuorum() bool {
-	if d.Quorum != nil {
-		return *d.Quorum
-	}
-	// The cluster may have grown beyond its initial members.
-	return d.ReachesMajority(nodeset.Union(d.Nodes, nodeset.Sorted(d.DirectoryIDs)))
-}
-
 // Reaches reports whether the sender is a node, or has a connection to it.
 func (d *Description) Reaches(id machine.NodeID) bool {
 	return id == d.Node || slices.Contains(d.Connected, id)
@@ -128,8 +117,8 @@ func (d *Description) ReachesMajority(members []machine.NodeID) bool {
 }
 
 // foundedWithout reports whether the sender knows none of the nodes, in a cluster of
-// known age. Releases up to 3 found clusters without an age. Their absent members
-// are expected to run such a release, and must still be able to start.
+// known age. A cluster has no age if release 3 or an earlier one has founded it. An
+// absent founder of such a cluster is not presumed to run the current program.
 func (d *Description) foundedWithout(nodes []machine.NodeID) bool {
 	return d.Age != nil && !slices.ContainsFunc(nodes, d.Knows)
 }

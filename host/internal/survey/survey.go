@@ -2,11 +2,13 @@ package survey
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/host/internal/nodeset"
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -31,6 +33,14 @@ type Result struct {
 	Responses []Response
 	// Errors are those of the sought targets.
 	Errors map[machine.NodeID]error
+	// Refusals are those of the targets that share no protocol version with this node.
+	Refusals []Refusal
+}
+
+// Refusal is the failed handshake with a target.
+type Refusal struct {
+	Target Target
+	Err    error
 }
 
 // Survey fetches the descriptions of several nodes at once. own describes this node.
@@ -51,6 +61,9 @@ func (c Client) Survey(parent context.Context, own *Description, targets []Targe
 			r, err := c.fetchInTime(ctx, target, nil)
 			mu.Lock()
 			defer mu.Unlock()
+			if errors.Is(err, transport.NoCommonVersion) {
+				result.Refusals = append(result.Refusals, Refusal{Target: target, Err: err})
+			}
 			if err != nil {
 				if target.Sought {
 					result.Errors[target.ID] = err

@@ -2,6 +2,7 @@ package survey
 
 import (
 	"context"
+	"encoding/json"
 	"net"
 	"testing"
 	"testing/synctest"
@@ -15,14 +16,11 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// Releases up to 81f45b62 do not say whether they have a quorum.
-func TestTheSoleFounderOfAnOldReleaseIsNoQuorumOfAGrownCluster(t *testing.T) {
-	w := &Description{Node: 1, Nodes: []machine.NodeID{1}, DirectoryIDs: map[machine.NodeID]string{1: "a"}}
-	require.True(t, w.HasQuorum())
-	w.DirectoryIDs[2], w.DirectoryIDs[3] = "b", "c"
-	require.False(t, w.HasQuorum())
-	w.Connected = []machine.NodeID{3}
-	require.True(t, w.HasQuorum())
+// Release 7 takes a missing field for unknown.
+func TestTheLackOfAQuorumIsSent(t *testing.T) {
+	text, err := json.Marshal(Description{Node: 1})
+	require.NoError(t, err)
+	require.Contains(t, string(text), `"quorum":false`)
 }
 
 type table = map[machine.NodeID]string
