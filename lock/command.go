@@ -42,8 +42,8 @@ type (
 	}
 	// Renew keeps a session alive.
 	Renew struct{ Session uint64 }
-	// RenewAll renews those of the sessions that exist. Release 3 rejects
-	// it, so nodes send it only once all members are upgraded.
+	// RenewAll renews those of the sessions that exist. Nodes send it only once
+	// all members have announced a version that has it.
 	RenewAll struct{ Sessions []uint64 }
 	// Acquire requests a lock.
 	Acquire struct {

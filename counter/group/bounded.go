@@ -33,7 +33,7 @@ type agreement struct {
 	differing map[machine.NodeID]bool
 }
 
-// announcement is the message that carries Bounded. Released nodes ignore it.
+// announcement is the message that carries Bounded.
 type announcement string
 
 func announcementOf(bounded bool) announcement {

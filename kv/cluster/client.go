@@ -24,8 +24,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// ErrNotStore means that a node does not belong to a kv/cluster, or runs a
-// version without remote clients.
+// ErrNotStore means that a node does not belong to a kv/cluster.
 var ErrNotStore = errors.New("the node is not part of a kv/cluster that serves remote clients")
 
 var errRestored = errors.New("the store was restored after this client connected: call Dial again")

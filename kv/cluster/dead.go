@@ -14,7 +14,7 @@ func (s *Store) replaceDead(ctx context.Context, p plan) {
 	var silent map[machine.NodeID]time.Time
 	for s.pause(ctx, time.Second) {
 		if p.Serial == 0 { // the first decision needs the versions of all members, so make it while they live
-			_ = s.decide(ctx, p) // it fails until all are upgraded
+			_ = s.decide(ctx, p) // it fails until all have announced them
 			continue
 		}
 		status, err := s.eventual.Status(ctx)

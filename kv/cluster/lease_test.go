@@ -11,7 +11,6 @@ import (
 	"github.com/tenet-go/tenet/kv/discovery"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated"
 )
 
 var _ discovery.Store = (*Store)(nil)
@@ -41,8 +40,8 @@ func TestLeasesInAStaticStore(t *testing.T) {
 		ctx, s, remote := within(t, time.Hour), w.at(1), w.dial()
 		defer func() { require.NoError(t, remote.Close(ctx)) }()
 		for _, store := range []*shard.Store{s.Shards(), remote} {
-			_, err := kv.In[int](store.Strong(), "").WithLease(leaseKeys(t, store, time.Second).ID()).Put(ctx, "a", 0)
-			require.ErrorIs(t, err, replicated.ErrVersion)
+			lease := leaseKeys(t, store, time.Second, "a") // which needs no version of node 3
+			require.NoError(t, lease.Revoke(ctx))
 		}
 		w.start(3)
 		time.Sleep(5 * time.Second)

@@ -127,7 +127,7 @@ func (s *Store) tryHandOver(ctx context.Context, leave, stay []machine.NodeID) e
 	c := s.peerClient()
 	defer c.calls.Close()
 	return s.together(len(leave)+1, func(i int) error {
-		if i == len(leave) { // also covers nodes of release 2, which serve no calls
+		if i == len(leave) { // also covers the nodes for which awaitLeft gives up
 			return s.causal.HandOver(ctx, leave, stay)
 		}
 		if left, err := s.awaitLeft(ctx, c, leave[i]); !left {
@@ -138,16 +138,11 @@ func (s *Store) tryHandOver(ctx context.Context, leave, stay []machine.NodeID) e
 }
 
 // awaitLeft polls a node until it has stored the fence and handed off its
-// eventual keys. It returns false and nil if the node serves no remote clients,
-// or is presumed dead.
+// eventual keys. It returns false and nil if the node is presumed dead.
 func (s *Store) awaitLeft(ctx context.Context, c *Client, id machine.NodeID) (bool, error) {
-	old := false // of release 2
 	for responded := s.rt.Now(); ; s.rt.Sleep(100 * time.Millisecond) {
 		soon, cancel := s.rt.WithTimeout(ctx, leaveTimeout-s.rt.Since(responded))
 		left, err := s.askHasLeft(soon, c, id)
-		if soon.Err() == nil {
-			old = errors.Is(err, ErrNotStore)
-		}
 		if cancel(); err == nil || errors.Is(err, rpc.ErrBusy) { // overloaded, but alive
 			responded = s.rt.Now()
 		}
@@ -158,9 +153,8 @@ func (s *Store) awaitLeft(ctx context.Context, c *Client, id machine.NodeID) (bo
 			return false, fmt.Errorf("node %d has not handed over its eventual keys: %w", id, outcome.ContextErr(ctx))
 		case s.rt.Since(responded) < leaveTimeout:
 			continue
-		case !old:
-			s.warnOfSilentLeaver(id, err)
 		}
+		s.warnOfSilentLeaver(id, err)
 		return false, nil
 	}
 }

@@ -52,8 +52,9 @@ type Member struct {
 //
 // Call Change on a node that remains a member. After replicated.ErrUnknown, repeat
 // the call to wait for the change. replicated.ErrMembers means that the membership
-// is invalid and a retry will not help. Until all members run a release that has this
-// protocol, the caller executes the change, and only one may run at a time.
+// is invalid and a retry will not help. If a member has been down since the others
+// restarted, the caller may have to execute the change itself, and then only one may
+// run at a time.
 func (s *Store) Change(ctx context.Context, members ...Member) error {
 	if err := s.check(members); err != nil {
 		return fmt.Errorf("cluster: change membership: %w: %w", replicated.ErrMembers, err)
@@ -200,8 +201,9 @@ func (s *Store) progress(p plan) string {
 	return text
 }
 
-// changeUndecided executes a plan that the log cannot take, because a member may run
-// an older release.
+// changeUndecided executes a plan that the log cannot take, because a member has not
+// announced its version. That can happen to the first plan of a store, if the member has
+// been down since the others restarted. It must still be possible to replace that member.
 func (s *Store) changeUndecided(ctx context.Context, p plan) error {
 	if !s.changing.CompareAndSwap(false, true) {
 		return errChanging

@@ -42,9 +42,9 @@ type plan struct {
 	stored string
 }
 
-// A storedPlan is the form of a plan in the log. Older releases know no regions,
-// and install Ring as it is. So Ring has the regions here, or else each change of
-// the leader between releases would move the eventual keys.
+// A storedPlan is the form of a plan in the log. Its Ring is the one that the
+// eventual store installs, and so has the regions as its zones if ByRegion is set.
+// Logs and the nodes of release 7 have this form.
 type storedPlan struct {
 	plan
 	// Zones is the plan's own Ring, if ByRegion is set.

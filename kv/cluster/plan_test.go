@@ -44,7 +44,7 @@ func TestOneOfTwoContradictoryChangesWins(t *testing.T) {
 	})
 }
 
-// After the restart, no node knows which release node 3 has run.
+// After the restart, no node knows which version node 3 has run.
 func TestAChangeWorksWhileAMemberMayRunAnOlderRelease(t *testing.T) {
 	simulate(t, 1, small, func(t *testing.T, w *world) {
 		w.fill(1, 1)

@@ -13,7 +13,7 @@ import (
 
 // A ring has one level of failure domains. To spread the eventual keys over regions,
 // the store installs a ring that has the regions as its zones. That is an ordinary
-// change of the ring, which the nodes of all releases can follow.
+// change of the ring.
 
 // minRegions is the fewest regions of which one can fail without the loss of a
 // majority. With fewer, zones protect better.
@@ -80,7 +80,7 @@ func (p *plan) withRegionsOf(members []machine.NodeID) plan {
 		}
 	}
 	distinct := slices.Compact(slices.Sorted(maps.Values(next.Regions)))
-	// A member of an older release announces nothing. The first move waits for all
+	// A member without a Region announces nothing. The first move waits for all
 	// members, so that the keys move only once.
 	complete := len(next.Regions) == len(members)
 	next.ByRegion = len(distinct) >= minRegions && (complete || p.ByRegion)

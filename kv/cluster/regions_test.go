@@ -17,8 +17,8 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// A store that has eventual keys gets its regions in a rolling restart. Like a node
-// of an older release, one without a Region announces none.
+// A store that has eventual keys gets its regions in a rolling restart. A node without a
+// Region announces none.
 func TestEventualKeysSurviveTheLossOfARegion(t *testing.T) {
 	upgraded := map[machine.NodeID]bool{}
 	configure := func(c *Config) {
@@ -96,9 +96,9 @@ func TestRegionsOutlastChanges(t *testing.T) {
 	})
 }
 
-// As the leader, a node of release 81f45b62 installs the stored Ring. Its own
-// decisions drop the fields that it does not know.
-func TestAnOlderLeaderWantsTheSameRing(t *testing.T) {
+// A log may have a plan that a leader of release 4 has rewritten, without the fields
+// that it did not know.
+func TestAStoredPlanHasTheInstalledRing(t *testing.T) {
 	configure := func(c *Config) {
 		placed(c)
 		slowPaced(c)

@@ -48,7 +48,7 @@ func (s leases) renew(ctx context.Context, id int64) (*pb.LeaseKeepAliveResponse
 		return nil, err
 	case len(a.Results) > 0:
 		l.TTL = a.Results[0].Count
-	default: // some member runs an older version
+	default: // rulesVersion is not active yet
 		if err := s.read(ctx, false, func(state *kv.State) { l, _ = state.Lease(uint64(id)) }); err != nil {
 			return nil, err
 		}

@@ -9,7 +9,7 @@ import (
 // microseconds. The wall clock would give it 16 digits, but Lua's cjson, which some
 // of etcd's clients use, rounds numbers to 14. So the server puts the time of a
 // slower clock into that entry. The rule that applies the entry is that of all
-// releases, so older members and replays of older logs get the same revisions.
+// releases, so replays of older logs get the same revisions.
 const (
 	// longRevision is the first revision with more than 14 digits.
 	longRevision = 100_000_000_000_000

@@ -17,7 +17,7 @@ import (
 // A Sync is Stale unless it belongs to the target's current pass from that source,
 // or begins where that one ends. So neither a late command nor a second leader can
 // mix revisions. A target accepts either Syncs or the output of [Copy.Commands],
-// whichever comes first. Release 3 has only the latter.
+// whichever comes first.
 //
 // The response has one kv.Result, which counts the sources that are past their
 // first pass.

@@ -30,7 +30,7 @@ func (l *Locks) admit(ctx context.Context, name string) error {
 	ctx, cancel := l.rt.WithTimeout(ctx, min(timeout/4, lock.Tick))
 	defer cancel()
 	result, err := l.log.Query(ctx, queueCheck{name, timeout}.encode())
-	// Only a clear response refuses. A node of an older release rejects the query.
+	// Only a clear response refuses. A bare lock.Table rejects the query.
 	if err == nil && hasOutcome(result, lock.Busy) {
 		return errQueueTooLong
 	}

@@ -151,7 +151,7 @@ func TestWaitersThatGiveUpTogetherLeaveTogether(t *testing.T) {
 	})
 }
 
-// The table alone rejects the check of the queue, as nodes of older releases do.
+// The table alone rejects the check of the queue.
 func TestNodesWithoutAMeterRefuseNothing(t *testing.T) {
 	replicatedtest.Run(t, replicatedtest.Config{App: func() rsm.StateMachine { return lock.NewTable() }}, func(t *testing.T, c *replicatedtest.Cluster) {
 		clients, l := []*Locks{outside(t, c, Config{})}, load{timeout: time.Second}

@@ -11,7 +11,7 @@ import (
 
 // pause returns the delay until the next renewal, which is due after a quarter of
 // the lease. A session with short polls sends a command every tick, because only
-// commands advance time, its nodes may be too old to send any, and the holder may
+// commands advance time, an embedded service may send none, and the holder may
 // be dead. mu is held.
 func (s *session) pause() time.Duration {
 	pause := max(s.lease.Span/4-s.age(), s.minPause())

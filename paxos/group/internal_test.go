@@ -25,14 +25,13 @@ func TestTheClaimOfAFailedNodeExpires(t *testing.T) {
 func TestAMissingValueIsSentOnce(t *testing.T) {
 	accept := paxos.Accept{Value: string(wire.AppendString([]byte{0}, strings.Repeat("x", largeValue)))}
 	var sender, receiver values
-	require.Equal(t, accept, sender.send(2, accept, true), "the first copy, which is lost")
-	require.Equal(t, accept, sender.send(2, accept, false), "for an older release")
-	received, miss := receiver.receive(1, sender.send(2, accept, true))
+	require.Equal(t, accept, sender.send(2, accept), "the first copy, which is lost")
+	received, miss := receiver.receive(1, sender.send(2, accept))
 	require.Nil(t, received)
 	_, whole := sender.receive(2, miss)
 	require.Equal(t, accept, whole)
 
-	short := sender.send(2, accept, true)
+	short := sender.send(2, accept)
 	require.Less(t, len(short.AppendTo(nil)), 64)
 	_, again := sender.receive(2, miss)
 	require.Nil(t, again)

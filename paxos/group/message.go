@@ -10,8 +10,7 @@ import (
 	"github.com/tenet-go/tenet/paxos/register"
 )
 
-// notice is a message between applications. It is not JSON, so a release that knows
-// only reports ignores it. Its sender can decode abbreviated messages.
+// notice is a message between applications. Unlike a report, it is not JSON.
 type notice struct {
 	kind noticeKind
 	// ticket and lease are those of a claim.
@@ -22,9 +21,11 @@ type notice struct {
 type noticeKind uint8
 
 const (
-	claiming  noticeKind = iota
-	greeting             // a request for any notice
-	welcoming            // the response
+	claiming noticeKind = iota
+	// A node of release 7 sends a greeting, and abbreviates its messages only after
+	// the response, which is welcoming.
+	greeting
+	welcoming
 )
 
 func (n notice) String() string {

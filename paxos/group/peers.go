@@ -21,7 +21,7 @@ type report struct {
 	Answer bool   `json:"answer"`
 	Joined bool   `json:"joined"`
 	Keeps  bool   `json:"keeps"`
-	// Epoch counts the moves that the node knows of. Earlier releases do not report it.
+	// Epoch counts the moves that the node knows of.
 	Epoch uint64 `json:"epoch,omitempty"`
 	// Stalled means that a write of any group has waited for stallTimeout.
 	Stalled bool `json:"stalled,omitempty"`
@@ -113,7 +113,6 @@ func (a *application) connect(n *register.Node) {
 		clear(peers)
 	}
 	a.group.SetPeers(peers)
-	a.forgetAllBut(peers)
 }
 
 // introduce tells the host where nodes are. It dials them when something is sent to

@@ -72,8 +72,7 @@ func (r *Register[T]) awaitDurable(ctx context.Context) error {
 // Removed also returns when the register has moved away and this node has
 // dropped the value. This node then still stores the list of the nodes that the
 // register moved to. While it waits, the node asks the others whether it has missed
-// a move, with pauses of up to a minute. Nodes of earlier releases do not
-// report moves.
+// a move, with pauses of up to a minute.
 func (r *Register[T]) Removed(ctx context.Context) error {
 	var removed chan struct{}
 	if err := r.group.Look(ctx, func(machine.Machine) {

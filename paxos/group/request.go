@@ -71,7 +71,6 @@ type application struct {
 	*host.Runner
 	rt      *sched.Scheduler
 	surveys syncmap.Map // the channels of those that wait for reports
-	noticed syncmap.Map // the time of each peer's last notice
 	arbiter *arbiter
 
 	id    machine.NodeID

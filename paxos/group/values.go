@@ -84,16 +84,15 @@ func (vs *values) sweep(vote string) {
 	*vs = slices.DeleteFunc(*vs, func(v *value) bool { return v.idle >= idleSweeps && !strings.HasSuffix(vote, v.text) })
 }
 
-// send returns what a peer is sent for a message. decodes says whether the peer can
-// decode an abbreviated one.
-func (vs *values) send(to machine.NodeID, m machine.Message, decodes bool) machine.Message {
+// send returns what a peer is sent for a message.
+func (vs *values) send(to machine.NodeID, m machine.Message) machine.Message {
 	state := stateOf(m)
 	v := vs.remember(state, true)
 	if v == nil {
 		return m
 	}
 	copies := v.sent[to].copies
-	if !decodes || v.local && copies == 0 {
+	if v.local && copies == 0 {
 		v.sent[to] = transfer{copies: copies + 1}
 		return m
 	}

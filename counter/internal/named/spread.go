@@ -8,7 +8,7 @@ import "slices"
 //
 // The poorer node asks, rather than the richer one giving unasked, because only
 // a node itself knows that it is about to shut down. The request is that of an
-// order (see give), which every release serves.
+// order (see give).
 
 // spreadTicks is the time between two passes over the changed counters. Rights
 // that an order has just gathered do not move back at once.

@@ -19,8 +19,8 @@ type ownerKey struct {
 }
 
 // audit follows a complete handoff. If the acknowledgments may stand for dropped values,
-// it has each owner show each value, with messages that all releases serve. It returns why
-// this node's copy must be kept, or "". After an error, the next call resumes it.
+// it has each owner show each value. It returns why this node's copy must be kept,
+// or "". After an error, the next call resumes it.
 //
 // An owner cannot tell whether a value that it lacks was replaced, or covered by a salvage.
 // One owner is enough for the latter, because anti-entropy spreads what it covers.

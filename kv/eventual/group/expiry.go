@@ -13,8 +13,8 @@ import (
 )
 
 // The core knows no clocks, so the remaining time of a read travels in a note ahead of its
-// request. That note is a [written] with the ID 0, which older releases ignore as the
-// response to no request. Its text has pairs of a request ID and microseconds.
+// request. That note is a [written] with the ID 0, which no request has. Its text has
+// pairs of a request ID and microseconds.
 //
 // To the core, a message that expires is lost. A read that still waits retries.
 

@@ -29,10 +29,9 @@ var (
 	errSuspected = errors.New("the peer does not respond")
 )
 
-// flush brings the trusted peers up to date before a shutdown. It uses only messages that
-// all releases serve. A store that is too large to list in time relies on anti-entropy,
-// which goes on meanwhile. If both fail, it warns. The writes are still on this node's
-// disk.
+// flush brings the trusted peers up to date before a shutdown. A store that is too large
+// to list in time relies on anti-entropy, which goes on meanwhile. If both fail, it warns.
+// The writes are still on this node's disk.
 func (s *Store) flush(ctx context.Context) {
 	ctx, cancel := s.rt.WithTimeout(ctx, flushTimeout)
 	defer cancel()

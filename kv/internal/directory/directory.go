@@ -30,7 +30,7 @@ type Directory struct {
 	// Next is the number of the next shard. Numbers are never reused.
 	Next int
 	// Outboxes are those of the sources that have copied their keys, until they
-	// resume or are gone. Release 3 records none, and cannot decode them.
+	// resume or are gone. A source that copies only after its freeze records none.
 	Outboxes []Outbox
 }
 

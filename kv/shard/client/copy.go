@@ -117,7 +117,8 @@ func (c *copier) requireSync() error {
 	return err
 }
 
-// copyFrozen copies all keys after the freeze, as release 3 does.
+// copyFrozen copies all keys after the freeze. That needs no version, and so works
+// while a member has announced none, because it has been down since a restart.
 func (c *copier) copyFrozen() error {
 	content, err := c.freeze()
 	if err != nil {

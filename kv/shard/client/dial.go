@@ -32,7 +32,7 @@ func (l *layout) appendTo(b []byte) []byte {
 	}
 	if l.directory != nil {
 		d := *l.directory
-		d.Outboxes = nil // the client may be too old for them
+		d.Outboxes = nil // only nodes need them
 		b = wire.AppendString(b, string(d.AppendTo(nil)))
 	}
 	return b
@@ -125,9 +125,7 @@ var errRestored = replicated.ErrReplaced
 // shard numbers and eras are unrelated to those of this process.
 func (s *Store) fetchLayout(ctx context.Context, address string, next uint64) (*layout, error) {
 	response, err := s.calls.Call(ctx, address, wire.AppendUint([]byte{callOriginLayout}, next))
-	if unsupported(err) {
-		return s.fetchPlainLayout(ctx, address, next)
-	} else if err != nil {
+	if err != nil {
 		return nil, err
 	}
 	r := wire.NewReader(response)
@@ -139,14 +137,6 @@ func (s *Store) fetchLayout(ctx context.Context, address string, next uint64) (*
 		return nil, errRestored
 	}
 	return decodeLayout([]byte(l))
-}
-
-func (s *Store) fetchPlainLayout(ctx context.Context, address string, next uint64) (*layout, error) {
-	response, err := s.calls.Call(ctx, address, wire.AppendUint([]byte{callLayout}, next))
-	if err != nil {
-		return nil, err
-	}
-	return decodeLayout(response)
 }
 
 func (s *Store) firstLayout(ctx context.Context, addresses []string) (*layout, error) {

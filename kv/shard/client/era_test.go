@@ -61,11 +61,9 @@ func TestACanceledSnapshotIsNeverRead(t *testing.T) {
 			require.ErrorIs(t, s.beginSnapshot(ctx, era), errNoSnapshot)
 			_, _, err := s.node.pinAll(ctx, era)
 			require.ErrorIs(t, err, errNoSnapshot)
-			// An old client sends a plain Recall.
-			a, err := c.dial(ctx).send(ctx, shard.Request{Shard: 2, Command: shard.Recall{Span: kv.Span{Key: "z"}, Era: era}})
-			require.NoError(t, err)
-			require.Equal(t, shard.Stale, a.Outcome)
-			require.Equal(t, next, a.Era)
+			plain := shard.Request{Shard: 2, Command: shard.Recall{Span: kv.Span{Key: "z"}, Era: era}}
+			_, err = s.node.serve(ctx, plain.AppendTo([]byte{callAsk}))
+			require.ErrorContains(t, err, "has not confirmed")
 
 			require.NoError(t, s.beginSnapshot(ctx, next+1))
 			require.ErrorIs(t, s.confirm(ctx, era), errNoSnapshot)

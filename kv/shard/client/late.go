@@ -14,16 +14,15 @@ import (
 // out. Other replicas are asked meanwhile, since they may have faster links. If none has,
 // the caller needs the time of one copy, and not of one for each attempt.
 type lateAnswers struct {
-	route    *route
-	question shard.Question
-	first    atomic.Pointer[shard.Answer]
-	stop     context.CancelFunc
+	route *route
+	first atomic.Pointer[shard.Answer]
+	stop  context.CancelFunc
 }
 
 // newLateAnswers returns a context that ends with ctx, or when there is an answer.
-func (r *route) newLateAnswers(ctx context.Context, q shard.Question) (context.Context, *lateAnswers) {
+func (r *route) newLateAnswers(ctx context.Context) (context.Context, *lateAnswers) {
 	ctx, stop := context.WithCancel(ctx)
-	return ctx, &lateAnswers{route: r, question: q, stop: stop}
+	return ctx, &lateAnswers{route: r, stop: stop}
 }
 
 // await receives the response of an attempt in the background, if its error is that it is late.
@@ -38,9 +37,6 @@ func (l *lateAnswers) await(ctx context.Context, m replicated.Member, failure er
 			return
 		}
 		a, err := l.route.decodeResponse(m, response)
-		if page, recalls := l.question.(recall); recalls {
-			a, err = page.filtered(a, err) // an older node has not done that
-		}
 		if err == nil {
 			l.first.CompareAndSwap(nil, &a)
 			l.stop()

@@ -23,10 +23,9 @@ var errLeaseAcrossShards = fmt.Errorf("%w: put a key with a lease in a transacti
 // Lease returns a lease, and renews it until ctx is done or the store is closed.
 // Only this Store can put keys with it, and only in a transaction of one shard.
 //
-// The first such put in a shard grants a copy of the lease there, and fails with
-// replicated.ErrVersion until all nodes are upgraded. Each copy expires by itself,
-// so the keys of different shards are not deleted atomically. The lease's context
-// ends before any of them is, and as soon as one shard misses its renewals.
+// The first such put in a shard grants a copy of the lease there. Each copy expires
+// by itself, so the keys of different shards are not deleted atomically. The lease's
+// context ends before any of them is, and as soon as one shard misses its renewals.
 func (s *Store) Lease(ctx context.Context, ttl time.Duration) (*single.Lease, error) {
 	if err := s.ready(ctx); err != nil {
 		return nil, err
@@ -197,26 +196,4 @@ func (l *lessor) add(key string, sh *directory.Shard, rounds uint64) bool {
 		l.covered = append(l.covered, span)
 	}
 	return l.rounds == rounds
-}
-
-// needsVersion reports whether a command is a grant that a node of release 2
-// might get. Such nodes have no directory, and the other commands for leases come
-// only after a grant.
-func (r *route) needsVersion(c shard.Command) bool {
-	m, _ := c.(shard.Maintain)
-	_, grants := m.Action.(kv.Grant)
-	return grants && r.store.table.Load().Version == 0
-}
-
-// versioned is a replicated.Node or a replicated.Client.
-type versioned interface {
-	DoVersion(ctx context.Context, version uint64, command string) (string, error)
-}
-
-func (r *route) doVersion(ctx context.Context, log versioned, c shard.Command) (shard.Answer, error) {
-	result, err := log.DoVersion(ctx, version, encode(c))
-	if err != nil {
-		return shard.Answer{}, outcome.Step(err)
-	}
-	return r.hear(result)
 }

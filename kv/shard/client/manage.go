@@ -24,7 +24,7 @@ func (n *node) manage() {
 			defer cancel()
 			if err := n.found(ctx); errors.Is(err, replicated.ErrVersion) && !warned {
 				warned = true
-				n.logger.Warn("ReplicationFactor takes effect when all nodes are upgraded and running", "error", err)
+				n.logger.Warn("ReplicationFactor takes effect when all nodes are running", "error", err)
 			}
 		})
 	}

@@ -168,17 +168,8 @@ func (r *route) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
 	return r.doAt(ctx, client, c)
 }
 
-// shardLog is a replicated.Node or a replicated.Client.
-type shardLog interface {
-	replicated.BatchDoer
-	versioned
-}
-
-func (r *route) doAt(ctx context.Context, log shardLog, c shard.Command) (shard.Answer, error) {
+func (r *route) doAt(ctx context.Context, log replicated.BatchDoer, c shard.Command) (shard.Answer, error) {
 	ctx = contextFor(ctx, c)
-	if r.needsVersion(c) {
-		return r.doVersion(ctx, log, c)
-	}
 	result, err := propose(ctx, r.store.tap, r.proposerOf(c, log), c)
 	if err != nil {
 		return shard.Answer{}, err
@@ -284,12 +275,12 @@ func (s *Store) attempt(ctx context.Context, rounds int) (context.Context, conte
 // ask puts a question to the replicas in turn, until one responds.
 func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error) {
 	s := r.store
-	request := shard.Request{Shard: r.Number, Command: q}.AppendTo([]byte{callAsk})
+	request := r.requestFor(q)
 	if len(request) > rpc.MaxRequest {
 		return shard.Answer{}, fmt.Errorf("the read set has %d bytes, expected at most %d", len(request), rpc.MaxRequest)
 	}
 	_, watches := q.(shard.Changes)
-	ctx, late := r.newLateAnswers(ctx, q)
+	ctx, late := r.newLateAnswers(ctx)
 	defer late.stop()
 	for retries := 0; ; retries++ {
 		t := s.table.Load()
@@ -298,7 +289,7 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 			attempt, cancel := s.attempt(ctx, retries)
 			began := s.rt.Now()
 			var a shard.Answer
-			a, err = r.askAt(attempt, m, q, request)
+			a, err = r.call(attempt, m, request)
 			// A stalled node gives up before the attempt times out.
 			if err != nil && (attempt.Err() != nil && !watches || ctx.Err() == nil && s.rt.Since(began) > s.interval) {
 				s.silent.Store(m.ID, true)
@@ -324,17 +315,12 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 	}
 }
 
-// askAt puts a question to one node. request is its callAsk.
-func (r *route) askAt(ctx context.Context, m replicated.Member, q shard.Question, request []byte) (shard.Answer, error) {
-	page, recalls := q.(recall)
-	if !recalls {
-		return r.call(ctx, m, request)
+// requestFor returns the call that puts a question to a node.
+func (r *route) requestFor(q shard.Question) []byte {
+	if page, recalls := q.(recall); recalls {
+		return page.request(r.Number)
 	}
-	a, err := r.call(ctx, m, page.request(r.Number))
-	if unsupported(err) {
-		return page.filtered(r.call(ctx, m, request))
-	}
-	return a, err
+	return shard.Request{Shard: r.Number, Command: q}.AppendTo([]byte{callAsk})
 }
 
 func (r *route) call(ctx context.Context, m replicated.Member, request []byte) (shard.Answer, error) {

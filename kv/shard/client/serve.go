@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/rpc"
@@ -36,15 +35,6 @@ const (
 	// callRecall has a recall. The response is that of callAsk.
 	callRecall
 )
-
-// unknownCall begins the error of all releases for a call that they lack.
-const unknownCall = "the request is of kind"
-
-// unsupported reports whether a node is too old for a call.
-func unsupported(err error) bool {
-	text, _ := errors.AsType[rpc.RemoteError](err)
-	return strings.HasPrefix(string(text), unknownCall)
-}
 
 func callKind(firstGroup uint64) string { return fmt.Sprintf("shards from group %d", firstGroup) }
 
@@ -85,7 +75,7 @@ func (n *node) serve(ctx context.Context, request []byte) ([]byte, error) {
 	case callDirect:
 		return n.serveDirect(ctx, string(request[1:]))
 	}
-	return nil, fmt.Errorf("%s %d, which node %d does not know", unknownCall, request[0], n.id)
+	return nil, fmt.Errorf("the request is of kind %d, which node %d does not know", request[0], n.id)
 }
 
 func (n *node) serveQuestion(ctx context.Context, request []byte) ([]byte, error) {
@@ -97,12 +87,9 @@ func (n *node) serveQuestion(ctx context.Context, request []byte) ([]byte, error
 	if !asks {
 		return nil, errors.New("the command is not a question")
 	}
-	if q, recalls := q.(shard.Recall); recalls { // its sender is too old to confirm the snapshot
-		if err := n.confirm(ctx, q.Era); errors.Is(err, errNoSnapshot) {
-			return encodeResponse(0, shard.Answer{Outcome: shard.Stale, Era: n.settled.Load()}), nil
-		} else if err != nil {
-			return nil, err
-		}
+	// Only callRecall shows that the sender has confirmed the snapshot.
+	if _, recalls := q.(shard.Recall); recalls {
+		return nil, errors.New("the question reads a snapshot that its sender has not confirmed")
 	}
 	return n.respond(ctx, r.Shard, q)
 }
