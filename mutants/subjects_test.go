@@ -3,12 +3,15 @@
 package mutants
 
 import (
+	"os"
 	"path"
+	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sample"
@@ -16,8 +19,7 @@ import (
 	"github.com/tenet-go/tenet/mutants/syntax"
 )
 
-// root is the module's root, relative to this package. The deep tier recognizes
-// it as a path by its slash.
+// root is the module's root, relative to this package.
 const root = "../"
 
 func TestMain(m *testing.M) {
@@ -26,7 +28,7 @@ func TestMain(m *testing.M) {
 }
 
 // TestPlantedBugsApply checks that each planted bug applies to the current
-// source, and in the deep tier that it compiles.
+// source, and with TENET_FULL that it compiles.
 func TestPlantedBugsApply(t *testing.T) {
 	packages := map[string]*syntax.Package{}
 	for _, s := range Subjects() {
@@ -57,6 +59,42 @@ func TestPlantedBugsApply(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A hint that names no test does no harm to a verdict, but costs minutes.
+func TestHintsNameTests(t *testing.T) {
+	sources := map[string]string{}
+	hinted := 0
+	for _, s := range Subjects() {
+		code, specification, err := s.Patches(root)
+		require.NoError(t, err)
+		for _, p := range slices.Concat(code, specification) {
+			if p.Hint == (matrix.Hint{}) {
+				continue
+			}
+			hinted++
+			if sources[p.Hint.Package] == "" {
+				sources[p.Hint.Package] = readTests(t, p.Hint.Package)
+			}
+			exists := strings.Contains(sources[p.Hint.Package], "\nfunc "+p.Hint.Test+"(")
+			assert.True(t, exists, "the bug %q of %s names %v, which does not exist: correct or delete its hint", p.Name, s.Name, p.Hint)
+		}
+	}
+	require.NotZero(t, hinted)
+}
+
+// readTests returns the text of a package's test files.
+func readTests(t *testing.T, dir string) string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(root, dir, "*_test.go"))
+	require.NoError(t, err)
+	var all strings.Builder
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		all.Write(text)
+	}
+	return all.String()
 }
 
 func TestBugsThatTheSimulatorMissesApply(t *testing.T) {

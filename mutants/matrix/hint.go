@@ -2,31 +2,42 @@ package matrix
 
 import (
 	"context"
+	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 )
 
-// Hint names the test that has caught a mutant in an earlier run. It only saves
-// time: if that test no longer catches the mutant, all rungs are tried.
+// Hint names the test that is expected to catch a mutant. It only saves time: if
+// that test misses the mutant, all rungs are tried.
 type Hint struct {
 	// Package is the directory of the test, from the module's root, with slashes.
-	Package string `json:"package"`
+	Package string
 	// Test is the name of a top-level test.
-	Test string `json:"test"`
-	// Seed is the seed with which a search has caught the mutant, or 0.
-	Seed uint64 `json:"seed,omitempty"`
+	Test string
+	// Seed is the seed with which a search catches the mutant, or 0.
+	Seed uint64
 }
 
-// Hint returns the test that has caught the mutant. It reports false if no test
-// has failed by name, as after a timeout.
-func (r *Row) Hint() (Hint, bool) {
-	for _, result := range r.Results {
-		if result.Outcome == Caught && result.Test != "" {
-			return Hint{Package: result.Package, Test: result.Test, Seed: result.Seed}, true
-		}
+// parseHint reads the value of a patch's line Caught-By.
+func parseHint(text string) (Hint, error) {
+	invalid := fmt.Errorf("%q is no value of Caught-By: expected a directory, a test and an optional seed", text)
+	words := strings.Fields(text)
+	if len(words) != 2 && len(words) != 3 {
+		return Hint{}, invalid
 	}
-	return Hint{}, false
+	hint := Hint{Package: words[0], Test: words[1]}
+	if len(words) == 2 {
+		return hint, nil
+	}
+
+	seed, err := strconv.ParseUint(words[2], 10, 64)
+	if err != nil {
+		return Hint{}, invalid
+	}
+	hint.Seed = seed
+	return hint, nil
 }
 
 // hintLimit is how long a hinted test may take. No baseline has measured it, so

@@ -19,13 +19,14 @@ func TestAHintSavesTheBaselineOnlyIfItIsRight(t *testing.T) {
 	right := Hint{Package: "calc", Test: "TestOne"}
 
 	for _, hint := range []Hint{right, {Package: "calc", Test: "TestAdd"}, {Package: "gone", Test: "TestGone"}} {
-		o := Options{First: true, Limit: time.Minute, Hints: map[string]Hint{mutants[0].Name: hint}}
+		mutants[0].Hint = hint
+		o := Options{First: true, Limit: time.Minute}
 		report, err := Run(t.Context(), root, rungs, mutants, o)
 		require.NoError(t, err)
 		require.Equal(t, hint == right, report.Baseline == nil, hint)
-		found, caught := report.Rows[0].Hint()
-		require.True(t, caught, hint)
-		require.Equal(t, right, found)
+		catch := report.Rows[0].Results[1]
+		require.Equal(t, Caught, catch.Outcome, hint)
+		require.Equal(t, right, Hint{Package: catch.Package, Test: catch.Test})
 	}
 }
 
@@ -36,7 +37,27 @@ func TestAHintedTestThatAlwaysFailsCatchesNothing(t *testing.T) {
 	mutants, err := Patched(root, Scenario, patches[:1])
 	require.NoError(t, err)
 
-	o := Options{First: true, Hints: map[string]Hint{mutants[0].Name: {Package: "calc", Test: "TestBroken"}}}
+	mutants[0].Hint = Hint{Package: "calc", Test: "TestBroken"}
+	o := Options{First: true}
 	_, err = Run(t.Context(), root, []Rung{rung("broken", "TestBroken")}, mutants, o)
 	require.ErrorContains(t, err, "fails on the unmodified source")
+}
+
+func TestAPatchNamesItsHint(t *testing.T) {
+	const change = "\n\n--- a/a.go\n+++ b/a.go\n@@ -1 +1 @@\n-a\n+b\n"
+	for header, want := range map[string]Hint{
+		"Mistake: none":             {},
+		"Caught-By: calc TestOne":   {Package: "calc", Test: "TestOne"},
+		"Caught-By: calc TestOne 7": {Package: "calc", Test: "TestOne", Seed: 7},
+	} {
+		p, err := parsePatch("a bug\n\n" + header + change)
+		require.NoError(t, err, header)
+		require.Equal(t, want, p.Hint, header)
+	}
+
+	for _, value := range []string{"TestOne", "calc TestOne -1", "calc TestOne 7 8"} {
+		_, err := parsePatch("a bug\n\nCaught-By: " + value + change)
+		require.ErrorContains(t, err, "line 3: ", value)
+		require.ErrorContains(t, err, "expected a directory, a test and an optional seed", value)
+	}
 }

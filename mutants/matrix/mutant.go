@@ -31,6 +31,8 @@ type Mutant struct {
 	// Model is where a mistake in a specification shows, and Property what fails
 	// there. They are "" if that is not known, or if only the code shows it.
 	Model, Property string
+	// Hint, unless it is zero, is the test to try first.
+	Hint Hint
 }
 
 // Place is a place in a file of the unchanged source.
@@ -56,6 +58,8 @@ type Patch struct {
 	File string
 	// Before occurs once in the file; After takes its place.
 	Before, After string
+	// Hint, unless it is zero, is the test that is expected to catch the mistake.
+	Hint Hint
 }
 
 // ID returns the scenario and the name of a patch as one word, for the names of
@@ -79,6 +83,7 @@ func (p Patch) Mutant(root, group string) (Mutant, error) {
 	name := strings.TrimSpace(p.Scenario + " " + p.Name)
 	return Mutant{
 		Name: name, Group: group, Mistake: p.Mistake, Files: map[string][]byte{p.File: changed}, Patched: p.File, Model: p.Model, Property: p.Property,
+		Hint: p.Hint,
 	}, nil
 }
 

@@ -20,6 +20,7 @@ import (
 //
 //	Scenario: R04
 //	Mistake: the vote is on its way to the disk, which is as good as there
+//	Caught-By: raft/rafttest TestRungs
 //
 //	--- a/raft/election.go
 //	+++ b/raft/election.go
@@ -30,7 +31,8 @@ import (
 //	 }
 //
 // The place is found by its text: line numbers do not matter. Patches of
-// specifications also say which Property of which Model must fail.
+// specifications also say which Property of which Model must fail. Caught-By is
+// an optional [Hint]: a directory, a test, and the seed if the test is a search.
 func ReadPatches(root, folder string) ([]Patch, error) {
 	files, err := filepath.Glob(filepath.Join(root, filepath.FromSlash(folder), "*.patch"))
 	if err != nil {
@@ -71,9 +73,17 @@ func parsePatch(text string) (Patch, error) {
 			continue
 		}
 		key, value, _ := strings.Cut(line, ": ")
+		if key == "Caught-By" {
+			hint, err := parseHint(value)
+			if err != nil {
+				return p, fmt.Errorf("line %d: %w", i+1, err)
+			}
+			p.Hint = hint
+			continue
+		}
 		field := map[string]*string{"Scenario": &p.Scenario, "Mistake": &p.Mistake, "Model": &p.Model, "Property": &p.Property}[key]
 		if field == nil {
-			return p, fmt.Errorf("line %d: %q is not known: expected Scenario, Mistake, Model or Property", i+1, key)
+			return p, fmt.Errorf("line %d: %q is not known: expected Scenario, Mistake, Model, Property or Caught-By", i+1, key)
 		}
 		*field = value
 	}

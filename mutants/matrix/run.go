@@ -20,12 +20,9 @@ type Options struct {
 	// Limit is the least time that a check may take. The checks of a rung may
 	// always take ten times as long as the rung takes on the unchanged source.
 	Limit time.Duration
-	// First stops at the first rung that catches a mutant. OwnTests are tried
-	// first, and then the fastest checks.
+	// First stops at the first rung that catches a mutant. The mutant's Hint is
+	// tried first, then OwnTests, and then the fastest checks.
 	First bool
-	// Hints are tried before anything else, if First is set. They are indexed by
-	// the name of the mutant.
-	Hints map[string]Hint
 	// Progress, if not nil, is called after each mutant, never by two
 	// goroutines at once.
 	Progress func(done, all int, row *Row)
@@ -96,8 +93,8 @@ func Run(ctx context.Context, root string, rungs []Rung, mutants []Mutant, o Opt
 		})
 	}
 	err = tryRest(func(ctx context.Context, i int) (*Row, error) {
-		hint, hinted := o.Hints[mutants[i].Name]
-		if !hinted || !o.First {
+		hint := mutants[i].Hint
+		if hint == (Hint{}) || !o.First {
 			return nil, nil
 		}
 		return r.tryHint(ctx, cmp.Or(combined[i], &mutants[i]), hint), nil
