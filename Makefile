@@ -1,9 +1,10 @@
 # Shortcuts. docs/internals/testing.md describes the checks.
 
-.PHONY: help build test test-extended test-full changed verify verify-deep deep sweep search tlc race lint fuzz differential differential-transactions mutants bench vuln ci release clean
+.PHONY: help build test test-extended test-full changed verify verify-deep release-check soak proofs tlc race lint fuzz
+.PHONY: differential differential-transactions mutants speed-table fuzz-figure bench vuln ci release clean
 .DEFAULT_GOAL := help
 
-DEEP = go run ./internal/selftest/deep
+CHECKS = go run ./internal/selftest/checks
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-26s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -29,35 +30,41 @@ verify: ## run all checks for each protocol, with small bounds
 verify-deep: ## the same with large bounds: hours, and 10 GB of temporary files
 	go run ./cmd/tenet verify --deep
 
-deep: ## run every recorded check, with its long runs shortened: hours
-	$(DEEP)
+release-check: ## run all that the README claims, and write a report: about two hours
+	$(CHECKS) release
 
-sweep: ## run the checks that are due for 20 minutes, and record their results
-	.ci/run sweep
+soak: ## run the other checks in a random order: make soak BUDGET=8h
+	$(CHECKS) soak -budget $(or $(BUDGET),8h)
 
-search: ## share an hour among the random searches, and record their effort
-	.ci/run search
+proofs: ## prove the rules and the Go code: make proofs OF=raft
+	$(CHECKS) run '^proof/.*$(if $(OF),/$(OF)(/|$$))'
 
-tlc: ## compare the Go engine with TLC on every model: needs Java
-	$(DEEP) -only '^(tlc|engine)/'
+tlc: ## compare the Go engine with TLC on every model: hours
+	$(CHECKS) run '^(tlc|engine)/'
 
-race: ## run the tests of concurrent code under the race detector
-	.ci/run race
+race: ## run the tests of concurrent code under the race detector: hours
+	$(CHECKS) run '^race/'
 
 lint: ## gofmt, go vet, staticcheck, golangci-lint and actionlint, in pinned versions
 	.ci/run lint
 
-fuzz: ## run each fuzz target for a few seconds
-	$(DEEP) -only '^fuzz/'
+fuzz: ## run each fuzz target for 30 s: two hours
+	$(CHECKS) run '^fuzz/'
 
 differential: ## compare every engine with brute force and Porcupine: 200,000 histories a model, 20 minutes
-	$(DEEP) -full -only '^long/histories$$'
+	$(CHECKS) run -full '^long/histories$$'
 
 differential-transactions: ## compare the transaction checkers and their proofs with brute force: an hour
-	$(DEEP) -full -only '^long/(transactions|causal-histories)$$'
+	$(CHECKS) run -full '^long/(transactions|causal-histories)$$'
 
 mutants: ## inject bugs and show which checks find each: make mutants OF=twopc
 	go run ./cmd/tenet mutants $(or $(OF),twopc)
+
+speed-table: ## measure the README's table of speeds: half an hour on an idle machine
+	bench/host/readme.sh
+
+fuzz-figure: ## measure the README's figure for the fuzzer: up to 20 minutes and 20 builds
+	go run -C bench/fuzz .
 
 bench: ## run the benchmarks of history checking, Raft and the failure detector, 10 minutes
 	cd bench && go test -run '^$$' -bench . -benchtime 1x -timeout 30m .
@@ -67,7 +74,7 @@ bench: ## run the benchmarks of history checking, Raft and the failure detector,
 vuln: ## look for known vulnerabilities (needs the network)
 	.ci/run vuln
 
-ci: ## all that must pass before a change is merged
+ci: ## all that must pass before a change is merged: 50 minutes
 	.ci/run
 
 release: ## build tenet and tenet-kv for Linux, macOS and Windows into bin/release

@@ -39,14 +39,16 @@ run_lint() {
   run_format
   heading "go mod tidy, and the pin of the root module"
   .ci/tidy
-  for dir in . "${nested[@]}"; do lint_module "$dir"; done
+  .ci/tidy internal/verifier
+  for dir in . "${nested[@]}" internal/verifier; do lint_module "$dir"; done
+  lint_proofs
   heading actionlint
   tool "$actionlint"
   "$bin/actionlint" .github/workflows/*.yml
 }
 
-# run_lint-proofs lints the packages that have files with the build tag proof.
-run_lint-proofs() {
+# lint_proofs lints the packages that have files with the build tag proof.
+lint_proofs() {
   local tagged
   heading "go vet, staticcheck, golangci-lint with the build tag proof"
   tool "$staticcheck"

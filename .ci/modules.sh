@@ -8,10 +8,6 @@ root=$PWD
 module=github.com/tenet-go/tenet
 # Directories of the published modules other than the root module.
 nested=(balance/grpcbalance compat/raft examples/conformance examples/faults examples/ledger examples/transfer kv/server replicated/hashicorp replicated/otel)
-# The released commits, oldest first.
-releases=(5532a5b 20c9781 d16ed477 81f45b62 234cdcbd dd5ee4ed)
-# What the scripts keep between runs, and share between clones.
-cache=${TENET_CI_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/tenet-ci}
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -20,8 +16,6 @@ fail() {
   printf '.ci/%s: %s\n' "${0##*/}" "$*" >&2
   exit 1
 }
-
-[[ $cache == /* ]] || fail "TENET_CI_CACHE=$cache is relative: give an absolute path outside of the checkout"
 
 # use_local_git makes the go command, in this process only, fetch Tenet from a
 # temporary repository whose branch main is the HEAD of this checkout. Git may
@@ -51,29 +45,6 @@ typecheck() {
   CGO_ENABLED=0 go list -C "$1" -deps -json=ImportPath,Dir,GoFiles,ImportMap,DepOnly "${@:2}" |
     "$work/typecheck" "$(go env GOARCH)"
 }
-
-# unpack COMMIT DIR writes the tree of a commit to the absolute path DIR, with
-# a go.work of its published modules.
-unpack() (
-  git cat-file -e "$1^{commit}" 2>/dev/null || fail "this clone lacks commit $1: check the name, or run git fetch --unshallow"
-  mkdir "$2"
-  git archive "$1" | tar -x -C "$2"
-  # These checksums cover the replacements below.
-  cp replicated/hashicorp/go.sum "$2/go.work.sum"
-  cd "$2"
-  export GOWORK=$2/go.work
-  if [ ! -f go.work ]; then
-    go work init .
-    for dir in "${nested[@]}"; do
-      [ ! -f "$dir/go.mod" ] || go work use "$dir"
-    done
-  fi
-  # d16ed477 requires hashicorp/raft v1.8.0, which is not an approved version.
-  # v1.7.3 needs the older go-metrics.
-  go work edit \
-    -replace github.com/hashicorp/raft@v1.8.0=github.com/hashicorp/raft@v1.7.3 \
-    -replace github.com/hashicorp/go-metrics@v0.7.0=github.com/hashicorp/go-metrics@v0.5.4
-)
 
 # workspace_pin DIR prints the version of the root module that DIR/go.work
 # replaces, if any.

@@ -1,4 +1,4 @@
-# Installs the programs that the sections of .ci/run need. .ci/run sources it.
+# Installs the linters. .ci/run sources it.
 # shellcheck shell=bash disable=SC2034,SC2154
 
 # The tools are installed into .tools/bin, so that everyone runs the same.
@@ -6,7 +6,6 @@ staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
 golangci_lint=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 actionlint=github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 govulncheck=golang.org/x/vuln/cmd/govulncheck@v1.11.0
-apidiff=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 bin=$PWD/.tools/bin
 
 # lazy runs a compiler or a linter with less garbage collection, which saves a
@@ -22,21 +21,4 @@ tool() {
     printf 'installing %s\n' "$1"
     GOBIN=$bin GOFLAGS= lazy go install -ldflags='-s -w' "$1"
   fi
-}
-
-# provide PACKAGE... installs Debian packages.
-# The workflows install micromamba. Without it, only the checks that need it fail.
-provide() {
-  local sudo= program packages=()
-  for program; do
-    case $program in
-      micromamba) ;;
-      tlc) packages+=(maven) ;; # it brings Java, and fetches TLC
-      *) packages+=("$program") ;;
-    esac
-  done
-  [ ${#packages[@]} -gt 0 ] || return 0
-  [ "$(id -u)" -eq 0 ] || sudo=sudo
-  $sudo apt-get update -qq
-  $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "${packages[@]}"
 }

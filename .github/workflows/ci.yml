@@ -15,21 +15,20 @@ concurrency:
 jobs:
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 120 # for empty caches, and a change that makes all of its checks due
+    timeout-minutes: 90 # the gate ends after 50, unless its first sections take longer
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the API check and the upgrade test need the releases
+          fetch-depth: 0 # the tests of upgrades and of old programs need the releases
       - uses: actions/setup-go@v6
         with:
           go-version: "1.27"
           cache-dependency-path: "**/go.sum"
-      - name: Keep the linters, their caches, and the releases' APIs and programs
+      - name: Keep the linters, their caches, and the releases' programs
         uses: actions/cache@v4
         with:
           path: |
             .tools/bin
-            ~/.cache/tenet-ci
             ~/.cache/tenet/programs
             ~/.cache/golangci-lint
             ~/.cache/staticcheck

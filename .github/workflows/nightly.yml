@@ -1,4 +1,4 @@
-name: Deep tier
+name: Nightly
 
 on:
   schedule:
@@ -9,13 +9,18 @@ permissions:
   contents: read
 
 jobs:
-  deep:
+  checks:
     runs-on: ubuntu-latest
-    timeout-minutes: 360 # a shard takes under 3 hours, and its full lengths stop after 2
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
-        shard: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18]
+        # Each soak draws its own order, so together they cover most of the list.
+        include:
+          - target: release-check
+          - target: soak
+          - target: soak
+          - target: soak
     steps:
       - uses: actions/checkout@v5
         with:
@@ -25,42 +30,16 @@ jobs:
           go-version: "1.27"
           cache-dependency-path: "**/go.sum"
       - uses: mamba-org/setup-micromamba@v2
-      - name: Download the TLA+ corpora and the public histories
-        working-directory: ${{ runner.temp }}
-        run: |
-          git clone --depth 1 https://github.com/tlaplus/Examples
-          git clone --depth 1 https://github.com/tlaplus/tlaplus
-          git clone --depth 1 https://github.com/will62794/endive
-          "$GITHUB_WORKSPACE/internal/selftest/histories/download.sh" histories
-      - run: .ci/run nightly
-        env:
-          SHARD: ${{ strategy.job-index }}/${{ strategy.job-total }}
-          TENET_HISTORIES: ${{ runner.temp }}/histories
-          TENET_TLA_EXAMPLES: ${{ runner.temp }}/Examples
-          TENET_ENDIVE: ${{ runner.temp }}/endive
-          TENET_SANY_CORPUS: ${{ runner.temp }}/tlaplus/tlatools/org.lamport.tlatools/test/tla2sany/corpus
-      - name: Keep the inputs that failed a fuzz target
-        if: failure()
+      - run: make ${{ matrix.target }} BUDGET=5h
+      - name: Keep the report, the logs of failures, and the inputs that failed a fuzz target
+        if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: fuzz-${{ matrix.shard }}
-          path: "**/testdata/fuzz"
-
-  # The merge gate trusts the recorded results. This does not, and so it also finds
-  # what a new version of a server or a solver breaks.
-  all:
-    runs-on: ubuntu-latest
-    timeout-minutes: 300
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.27"
-          cache-dependency-path: "**/go.sum"
-      - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/run all
+          name: ${{ matrix.target }}-${{ strategy.job-index }}
+          path: |
+            bin/release-check
+            /tmp/tenet-checks*
+            **/testdata/fuzz
 
   newest-go:
     runs-on: ubuntu-latest

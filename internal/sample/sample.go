@@ -1,12 +1,12 @@
-// Package sample selects the quick or the deep tier, for Tenet's own tests. By
+// Package sample selects how many cases a test tries, for Tenet's own tests. By
 // default, a test with many cases of one kind runs a quarter of them, and a
 // slow test is skipped. A test file with the build tag "extended" is not even
 // compiled. With TENET_FULL and that tag, everything runs:
 //
 //	TENET_FULL=1 go test -tags extended ./...
 //
-// The deep tier (internal/selftest/deep) does that for each package whose tests import
-// this one. So does tenet mutants for the tests that it runs.
+// The checks full/ of internal/selftest/checks do that for each package whose
+// tests import this one. So does tenet mutants for the tests that it runs.
 package sample
 
 import (
@@ -57,11 +57,11 @@ type Test interface {
 	Cleanup(func())
 }
 
-// Deep skips the test outside the deep tier.
+// Deep skips the test unless [Variable] asks for all cases.
 func Deep(t Test) {
 	t.Helper()
 	if !Full() {
-		t.Skip("it belongs to the deep tier: run " + Variable + "=1 go test -tags extended")
+		t.Skip("it is slow: run " + Variable + "=1 go test -tags extended")
 	}
 }
 

@@ -1,6 +1,7 @@
 // Package architecture checks the rules of docs/internals/architecture.md that the
 // compiler cannot check, for Tenet's own tests.
 //
+//   - layers.go: the layer of each directory, which the list of checks reads too;
 //   - tree_test.go: the source of the module as the rules see it;
 //   - imports_test.go: which packages may import which;
 //   - purity_test.go: protocols do not read clocks, draw random numbers, start

@@ -98,15 +98,6 @@ func contains(list []string, s string) bool {
 	return false
 }
 
-func underAny(dir string, roots ...string) bool {
-	for _, root := range roots {
-		if under(dir, root) {
-			return true
-		}
-	}
-	return false
-}
-
 // importRule makes a rule from a question about one import: what is wrong with
 // it, or "".
 func importRule(name, why string, wrong func(f *file, importPath string) string) rule {

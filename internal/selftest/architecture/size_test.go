@@ -82,7 +82,7 @@ var sizeRules = []rule{
 }
 
 // raced requires that packages that start goroutines or import sync are in the
-// list of packages that .ci/run tests with the race detector, and that all
+// list of packages that the checks test with the race detector, and that all
 // packages in the list exist.
 func raced(t *tree) []violation {
 	listed, err := readList(t.root, racePackages)

@@ -67,9 +67,7 @@ func onlyExtendedTests(t *tree, moduleDir string) (found []violation) {
 		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(extended)) {
-		// The examples obey the import rules of production, but nobody imports them.
-		isProduction := layerOf(dir) == production && !under(dir, "examples")
-		if isProduction && !quick[dir] {
+		if IsProduction(dir) && !quick[dir] {
 			found = append(found, violation(dir+": all tests have the tag extended: remove it from the fast ones"))
 		}
 	}

@@ -120,9 +120,6 @@ type rule struct {
 	check func(*tree) []violation
 }
 
-// under reports whether the folder dir is root or lies below it.
-func under(dir, root string) bool { return dir == root || strings.HasPrefix(dir, root+"/") }
-
 // local returns the folder of a package of this module: "." for the root.
 func local(importPath string) (dir string, ok bool) {
 	if importPath == module {
