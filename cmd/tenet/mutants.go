@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -38,7 +37,6 @@ func subjectNamed(name string) (*matrix.Subject, error) {
 // mutantsFlags are the flags of tenet mutants.
 type mutantsFlags struct {
 	only     string
-	hints    string
 	groups   []string
 	rungs    []string
 	sample   int
@@ -83,7 +81,6 @@ one mutant; 1 otherwise; 2 usage error, or a check fails on the unmodified sourc
 	flags.IntVar(&f.parallel, "parallel", 2, "number of mutants to run concurrently")
 	flags.DurationVar(&f.limit, "limit", 20*time.Second, "minimum timeout of a check; a check that times out has caught the mutant")
 	flags.BoolVar(&f.first, "first", false, "stop at the first check that catches a mutant; finds survivors much faster")
-	flags.StringVar(&f.hints, "hints", "", "with --first, begin with the tests in this JSON `file`, which maps a mutant's name to the package, test and seed that have caught it")
 	flags.BoolVar(&f.list, "list", false, "list the mutants without running them")
 	flags.BoolVar(&f.json, "json", false, "print the matrix as one JSON object")
 	return command
@@ -148,12 +145,8 @@ func (t *trial) run(command *cobra.Command) error {
 			return !slices.ContainsFunc(t.all, func(m matrix.Mutant) bool { return m.Name == s.Name })
 		})
 	}
-	hints, err := t.readHints()
-	if err != nil {
-		return err
-	}
 	report, err := matrix.Run(command.Context(), t.root, t.picked, t.chosen, matrix.Options{
-		Parallel: t.parallel, Limit: t.limit, First: t.first, Hints: hints, Progress: t.progress(command, len(t.chosen)),
+		Parallel: t.parallel, Limit: t.limit, First: t.first, Progress: t.progress(command, len(t.chosen)),
 	})
 	interrupted := errors.Is(err, context.Canceled)
 	if err != nil && !interrupted {
@@ -163,23 +156,6 @@ func (t *trial) run(command *cobra.Command) error {
 	report.Complete = !interrupted && !t.first && t.groups == nil && len(t.chosen) == len(t.all) && len(t.picked) == len(t.rungs)
 	report.Judge(t.all, survivors, len(t.picked) == len(t.rungs))
 	return t.print(command, report, interrupted, len(t.chosen))
-}
-
-// readHints reads the file of --hints, if there is one.
-func (f *mutantsFlags) readHints() (hints map[string]matrix.Hint, err error) {
-	if f.hints == "" {
-		return nil, nil
-	}
-	text, err := os.ReadFile(f.hints)
-	if err != nil {
-		return nil, fmt.Errorf("--hints: %w", err)
-	}
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&hints); err != nil {
-		return nil, fmt.Errorf(`--hints %s: %w: expected {"MUTANT": {"package": "DIR", "test": "TestName"}}`, f.hints, err)
-	}
-	return hints, nil
 }
 
 func (f *mutantsFlags) print(command *cobra.Command, report *matrix.Report, interrupted bool, chosen int) error {
@@ -215,9 +191,6 @@ func (f *mutantsFlags) validate() (*regexp.Regexp, error) {
 	}
 	if f.byName && f.sample == 0 {
 		return nil, errors.New("--by-name chooses a sample: add --sample N")
-	}
-	if f.hints != "" && !f.first {
-		return nil, errors.New("--hints leaves out the other checks of a mutant: add --first")
 	}
 	pattern, err := regexp.Compile(f.only)
 	if err != nil {
