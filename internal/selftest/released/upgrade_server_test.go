@@ -64,7 +64,7 @@ func (c *servers) requireAuth() {
 	}
 }
 
-func (c *servers) awaitNoProblems() {
+func (c *servers) awaitCleanStatus() {
 	for id := range c.running {
 		c.await("a status without problems", func(context.Context) error {
 			if problems := c.status(id).Problems(); len(problems) > 0 {
@@ -90,7 +90,7 @@ func upgradeServer(t *testing.T, old, current program) {
 	c.replaceDisk(1, current)
 	c.load.check()
 	c.requireAuth()
-	c.awaitNoProblems()
+	c.awaitCleanStatus()
 }
 
 // upgradeServerWithLeases upgrades servers that have TLS between them and serve reads
@@ -105,7 +105,7 @@ func upgradeServerWithLeases(t *testing.T, old, current program) {
 	c.load.start(holders, claims)
 	rolling{}.upgrade(c.processes, old, current)
 	claims.outlive(c.startEtcdClients())
-	c.awaitNoProblems()
+	c.awaitCleanStatus()
 }
 
 // upgradeNamedServer upgrades servers that have founded their cluster by name.
@@ -129,7 +129,7 @@ func upgradeNamedServer(t *testing.T, old, current program) {
 	c.restart(3, graceful, current)
 	c.load.check()
 	c.requireAuth()
-	c.awaitNoProblems()
+	c.awaitCleanStatus()
 }
 
 // restart requires that the node keeps its node ID, which a named one has drawn.
