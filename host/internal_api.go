@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"net"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
@@ -60,6 +61,10 @@ func (a internalAPI) PeersWithoutRoom(bytes int) map[machine.NodeID]string {
 func (a internalAPI) SpendAtPeers(bytes int) { a.host.room.SpendAtPeers(bytes) }
 
 func (a internalAPI) LogDeclined() error { return a.host.log.Declined(private.Key{}) }
+
+func (a internalAPI) ClientVersion(conn net.Conn) uint16 {
+	return a.host.network.ClientVersion(private.Key{}, conn)
+}
 
 func (a internalAPI) AnnounceFull(cause func() error) { a.host.room.Announce(cause) }
 

@@ -106,8 +106,8 @@ func newGuardedClient(guard *pinning.Guard, config ClientConfig, connections fin
 	config.complete()
 	connections.Group = config.Group
 	connections.Moves = guard.Moves
-	connections.Dial = func(ctx context.Context, address string) (net.Conn, error) {
-		return guard.Dial(ctx, address, clientKind(config.Group))
+	connections.Dial = func(ctx context.Context, address string) (net.Conn, uint16, error) {
+		return guard.DialVersion(ctx, address, clientKind(config.Group))
 	}
 	rt := sched.Of(config.Network)
 	c := &Client{

@@ -106,6 +106,7 @@ func (n *Node) newMonitor() *compare.Monitor {
 		Self:            n.config.ID,
 		GroupID:         n.number,
 		Version:         private.VersionOf(n.app),
+		EpochFlag:       message.EpochFlag,
 		ElectionTimeout: n.config.ElectionTimeout,
 		Logger:          n.config.Logger,
 		View: func() compare.View {
@@ -132,22 +133,16 @@ func (n *Node) newMonitor() *compare.Monitor {
 	return compare.New(n.rt, c)
 }
 
-// sendComparison sends a message of package compare. It travels as the result of a
-// message.Response with ID 0.
-func (n *Node) sendComparison(to machine.NodeID, text string) {
-	n.group.Tell(to, message.Response{Outcome: rsm.Outcome{Seq: compare.Format, Result: text}})
-}
+// sendComparison sends a message of package compare.
+func (n *Node) sendComparison(to machine.NodeID, text string) { n.notify(to, message.Comparison(text)) }
 
-// receiveComparison handles a response with ID 0 from another node.
-func (n *Node) receiveComparison(from machine.NodeID, o rsm.Outcome) {
-	if o.Seq != compare.Format {
-		return
-	}
+// receiveComparison handles one from another node.
+func (n *Node) receiveComparison(from machine.NodeID, m message.Comparison) {
 	// A failed node stays connected until it is closed.
 	if n.group.Err() != nil {
 		return
 	}
-	n.comparison.Receive(from, o.Result)
+	n.comparison.Receive(from, string(m))
 }
 
 // divergedAt returns the error of a node whose result at an index is not the majority's.

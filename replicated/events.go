@@ -61,9 +61,21 @@ func (n application) Tell(from machine.NodeID, encoded []byte) {
 	case message.Edit:
 		n.editForwarder.Serve(from, m)
 	case message.Response:
-		n.deliverResponse(from, m)
+		n.deliverResponse(m)
 	case message.ResponseBatch:
 		n.router.Answer(m.ID, m.Outcomes...)
+	case message.Comparison:
+		n.receiveComparison(from, m)
+	case message.ClockQuery:
+		// Every node responds, because in a rolling deploy only the leader's build may
+		// have an rsm.LogView.
+		n.notify(from, message.Clock(n.wallClock()))
+	case message.Clock:
+		n.receiveClock(from, m)
+	case message.AppliedQuery:
+		n.notify(from, n.appliedReport(uint64(m)))
+	case message.AppliedReport:
+		n.editExecutor.Receive(from, m)
 	}
 }
 
@@ -89,21 +101,21 @@ func (n application) admitBatch(from machine.NodeID, f message.ForwardBatch) {
 	n.intake.Admit(f.Batch(received, respond))
 }
 
-func (n application) deliverResponse(from machine.NodeID, r message.Response) {
-	switch {
-	case r.ID != 0:
-		forEdit := n.editForwarder.Deliver(r)
-		if !forEdit {
-			n.router.Answer(r.ID, r.Outcome)
-		}
-	case r.IsClock():
-		n.receiveClock(from, r.Clock())
-	default:
-		forPromotion := n.receivePromotion(from, r)
-		if !forPromotion {
-			n.receiveComparison(from, r.Outcome)
-		}
+func (n application) deliverResponse(r message.Response) {
+	forEdit := n.editForwarder.Deliver(r)
+	if !forEdit {
+		n.router.Answer(r.ID, r.Outcome)
 	}
+}
+
+// notify sends a notification to another node. Delivery is not guaranteed.
+func (n *Node) notify(to machine.NodeID, m message.Notification) {
+	peer := n.host.Peer(to)
+	version := peer.Version
+	if !peer.Connected {
+		version = 0 // the node may come back with another release
+	}
+	n.group.Tell(to, message.For(version, m))
 }
 
 // PeerChanged reports that a peer has gone or come back.

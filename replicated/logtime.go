@@ -30,7 +30,7 @@ func (n *Node) newClock() *logclock.Clock {
 		Logger:  n.config.Logger,
 		View:    n.views.Current,
 		Own:     n.wallClock,
-		Ask:     func(id machine.NodeID) { n.group.Tell(id, message.AskClock.Notification()) },
+		Ask:     func(id machine.NodeID) { n.notify(id, message.ClockQuery{}) },
 		Retry:   n.config.ElectionTimeout / clockRetries,
 		MaxAge:  clockTimeouts * n.config.ElectionTimeout,
 		Stopped: n.group.Stopped(),
@@ -41,13 +41,9 @@ func (n *Node) newClock() *logclock.Clock {
 // unknown time, and an earlier one would wrap around.
 func (n *Node) wallClock() uint64 { return uint64(max(int64(session.Now(n.rt)), 1)) }
 
-// receiveClock handles a request for this node's clock, or a reading of another's. Every
-// node responds, because in a rolling deploy only the leader's build may have a view.
+// receiveClock handles a reading of another node's clock.
 func (n *Node) receiveClock(from machine.NodeID, c message.Clock) {
-	switch {
-	case c == message.AskClock:
-		n.group.Tell(from, message.Clock(n.wallClock()).Notification())
-	case n.clock != nil:
+	if n.clock != nil {
 		n.clock.Receive(from, uint64(c))
 	}
 }

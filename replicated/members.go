@@ -152,7 +152,7 @@ func (n *Node) connectMembership() {
 			s, err := FetchStatus(ctx, address, c.Client(n.number))
 			return s.ID, err
 		},
-		Send: n.group.Tell,
+		Notify: n.notify,
 		// Together they are the time for which a forwarding node waits.
 		QueueTimeout: c.responseTimeout() - c.ElectionTimeout,
 		RunTimeout:   c.ElectionTimeout,

@@ -22,20 +22,6 @@ import (
 // the cause, restart the node and repeat the call, or remove the node.
 var ErrCannotApply = membership.ErrCannotApply
 
-// receivePromotion handles a notification that is about a promotion, and reports whether
-// r is one.
-func (n *Node) receivePromotion(from machine.NodeID, r message.Response) bool {
-	if index, ok := r.AppliedQuery(); ok {
-		n.group.Tell(from, n.appliedReport(uint64(index)).Notification())
-		return true
-	}
-	if report, ok := r.AppliedReport(); ok {
-		n.editExecutor.Receive(from, report)
-		return true
-	}
-	return false
-}
-
 // appliedReport tells whether the node has applied the log up to index, with the results of
 // the voters. It does not block.
 func (n *Node) appliedReport(index uint64) message.AppliedReport {
@@ -94,9 +80,9 @@ func (n *Node) announceFailure(failure error) {
 	if failure == nil || v.Votes(v.Self) || n.failureAnnounced.Swap(true) {
 		return
 	}
-	report := failureReport(failure).Notification()
+	report := failureReport(failure)
 	for _, id := range n.possibleLeaders(v) {
-		n.group.Tell(id, report)
+		n.notify(id, report)
 	}
 }
 

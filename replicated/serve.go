@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/deadline"
@@ -69,7 +70,9 @@ func (n *Node) serveClients() {
 		LongPoll:   longpoll.Attach(n.app, polledNode{n}),
 	})
 	n.clients.Track()
-	n.host.Serve(clientKind(n.number), n.clients.Serve)
+	n.host.Serve(clientKind(n.number), func(conn net.Conn) {
+		n.clients.Serve(conn, n.host.Internal(private.Key{}).ClientVersion(conn))
+	})
 }
 
 // querier returns serve.HandlerConfig.Query.

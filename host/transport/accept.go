@@ -89,7 +89,7 @@ func (t *Transport) welcome(raw net.Conn) {
 		}
 		if t.answer(conn, theirs, version, nil) == nil && conn.SetDeadline(time.Time{}) == nil {
 			release = t.leaveOpen
-			t.config.Handler.Serve(theirs.kind, conn)
+			t.serveClient(theirs.kind, conn, version)
 		}
 		return
 	}

@@ -16,6 +16,8 @@ type Responder struct {
 	Node   machine.NodeID
 	Folder [16]byte
 	Origin string
+	// Version is the protocol version of the connection.
+	Version uint16
 }
 
 // DialResponder is for Tenet's own services. It is [Dial], and also returns which node
@@ -41,5 +43,26 @@ func DialResponder(
 		err = explainHangUp(ctx, network, address, tls.forDialed(raw), err)
 		return nil, Responder{}, fmt.Errorf("transport: connecting to %s: %w", address, err)
 	}
-	return conn, Responder{Node: theirs.from, Folder: theirs.folder, Origin: theirs.origin}, nil
+	return conn, Responder{Node: theirs.from, Folder: theirs.folder, Origin: theirs.origin, Version: theirs.version}, nil
+}
+
+// ClientVersion is for package host. It returns the protocol version of a connection
+// while [Handler.Serve] has it, and otherwise 0.
+func (t *Transport) ClientVersion(_ private.Key, conn net.Conn) uint16 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.clientVersions[conn]
+}
+
+// serveClient passes a client's connection to the handler.
+func (t *Transport) serveClient(kind string, conn net.Conn, version uint16) {
+	t.mu.Lock()
+	t.clientVersions[conn] = version
+	t.mu.Unlock()
+	defer func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		delete(t.clientVersions, conn)
+	}()
+	t.config.Handler.Serve(kind, conn)
 }

@@ -149,6 +149,8 @@ type Transport struct {
 	conns   map[net.Conn]uint64 // open, each with the value that opened had
 	opened  uint64
 	clients map[string]int // connections that are being served, by kind
+	// clientVersions has the protocol version of each of those.
+	clientVersions map[net.Conn]uint16
 }
 
 // Start listens, and starts dialing the peers. If c is invalid, the error lists
@@ -163,6 +165,7 @@ func start(c Config, v versions) (*Transport, error) {
 	c.Peers = maps.Clone(c.Peers)
 	rt := sched.Of(c.Network)
 	t := &Transport{rt: rt, began: rt.Now(), refusals: refusals{rt: rt}, config: c, versions: v, peers: map[machine.NodeID]*peer{}, conns: map[net.Conn]uint64{}, clients: map[string]int{}}
+	t.clientVersions = map[net.Conn]uint16{}
 	t.closing, t.close = context.WithCancel(context.Background())
 	if c.Listen != "" {
 		l, err := c.Network.Listen(c.Listen)

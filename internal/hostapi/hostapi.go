@@ -4,6 +4,7 @@ package hostapi
 
 import (
 	"context"
+	"net"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
@@ -76,6 +77,10 @@ type Host interface {
 	// AnnounceFull tells the peers that this node is full, as if its log were, until cause
 	// returns nil. cause must not block.
 	AnnounceFull(cause func() error)
+
+	// ClientVersion returns the transport's protocol version on a connection, during the
+	// call of the function that Host.Serve has registered.
+	ClientVersion(net.Conn) uint16
 
 	// Fail stops the host with an error.
 	Fail(err error)

@@ -5,5 +5,11 @@
 // 0 before the first handshake, which says nothing about the peer.
 package peerversion
 
-// Latest is the highest version that this build speaks.
-const Latest = 6
+const (
+	// Notifications is the first version in which each notification of package
+	// replicated has a tag of its own. Release 7 has the version before it.
+	Notifications = 7
+
+	// Latest is the highest version that this build speaks.
+	Latest = Notifications
+)

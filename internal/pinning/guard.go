@@ -122,6 +122,12 @@ func (g *Guard) Moves() int {
 // Dial is transport.Dial, but only to a node of the client's cluster. A node that it
 // refuses has got no request.
 func (g *Guard) Dial(ctx context.Context, address, kind string) (net.Conn, error) {
+	conn, _, err := g.DialVersion(ctx, address, kind)
+	return conn, err
+}
+
+// DialVersion is Dial, and also returns the transport's protocol version on the connection.
+func (g *Guard) DialVersion(ctx context.Context, address, kind string) (net.Conn, uint16, error) {
 	if g.cluster() == nil {
 		defer g.lookUpAhead(ctx)()
 	}
@@ -133,43 +139,45 @@ func (g *Guard) Dial(ctx context.Context, address, kind string) (net.Conn, error
 		fetch, stop = g.fetchAhead(ctx, address)
 		defer stop()
 	}
-	conn, node, err := g.handshake(ctx, address, kind)
+	conn, responder, err := g.handshake(ctx, address, kind)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
+	node := reportOf(responder)
 	// A named node has no data directory while it looks for its cluster. It only
 	// closes the connection.
 	if node.Directories == nil {
-		return conn, nil
+		return conn, responder.Version, nil
 	}
 	if err := g.check(ctx, address, node, fetch); err != nil {
 		conn.Close() // nothing was sent on it
-		return nil, err
+		return nil, 0, err
 	}
-	return conn, nil
+	return conn, responder.Version, nil
 }
 
-// handshake connects, and returns what the node has told about itself.
-func (g *Guard) handshake(ctx context.Context, address, kind string) (net.Conn, Report, error) {
+func (g *Guard) handshake(ctx context.Context, address, kind string) (net.Conn, transport.Responder, error) {
 	c := &g.config
-	conn, responder, err := transport.DialResponder(ctx, private.Key{}, c.Network, address, c.Cluster, kind, c.TLS)
-	if err != nil {
-		return nil, Report{}, err
-	}
+	return transport.DialResponder(ctx, private.Key{}, c.Network, address, c.Cluster, kind, c.TLS)
+}
+
+// reportOf returns what a node has told about itself in a handshake.
+func reportOf(responder transport.Responder) Report {
 	node := Report{Node: responder.Node, Origin: responder.Origin}
 	if responder.Folder != [16]byte{} {
 		node.Directories = map[machine.NodeID]string{node.Node: hex.EncodeToString(responder.Folder[:])}
 	}
-	return conn, node, nil
+	return node
 }
 
 // fetch returns the report of the node at an address.
 func (g *Guard) fetch(ctx context.Context, address string) (Report, error) {
-	conn, node, err := g.handshake(ctx, address, Kind)
+	conn, responder, err := g.handshake(ctx, address, Kind)
 	if err != nil {
 		return Report{}, err
 	}
 	defer conn.Close()
+	node := reportOf(responder)
 	if node.Directories == nil {
 		return Report{}, errors.New("the node is starting")
 	}

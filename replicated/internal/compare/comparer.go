@@ -85,7 +85,7 @@ func newComparer(
 	first := random>>2 | 1
 	return &comparer{
 		id:         id,
-		self:       Announcement{Epoch: first | looseEpoch, Version: version},
+		self:       Announcement{Epoch: first, Version: version},
 		hashes:     resulthash.NewWindow(window),
 		serial:     first,
 		roundStart: first,

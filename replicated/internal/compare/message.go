@@ -7,15 +7,8 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 )
 
-// Format stands for the encoding of messages and for the hash functions. A node
-// must ignore messages of other formats.
-const Format = resulthash.Format
-
 // maxParts is how many digests a response has at most, unless it is one to an inquiry.
 const maxParts = 16
-
-// looseEpoch is set in every epoch. Without it, a node of release 7 sends no loose digests.
-const looseEpoch = 1 << 63
 
 // message is how nodes announce their versions and compare their results and
 // states.

@@ -21,6 +21,8 @@ type Config struct {
 	GroupID uint64
 	// Version is that of this node's application.
 	Version uint64
+	// EpochFlag is set in each epoch of this node. See message.EpochFlag.
+	EpochFlag uint64
 	// ElectionTimeout is the length of a round.
 	ElectionTimeout time.Duration
 	Logger          *slog.Logger
@@ -90,6 +92,7 @@ func New(rt *sched.Scheduler, c Config) *Monitor {
 	window := uint64(max(rt.Scale(resulthash.WindowSize), minWindow))
 	comparer := newComparer(c.Self, c.Version, window, rt.Rand().Uint64(), c.Send)
 	comparer.recall = c.Recall
+	comparer.self.Epoch |= c.EpochFlag
 	return &Monitor{
 		rt:       rt,
 		config:   c,

@@ -179,12 +179,12 @@ func (f *Finder) Connect(ctx context.Context, address string) (*link.Link, error
 	defer cancel()
 	defer f.rt.OnDone(f.ctx, cancel)()
 	// A slow lookup goes on while the client tries other nodes.
-	conn, err := f.config.Dial(lookup.Keep(ctx, f.ctx), address)
+	conn, version, err := f.config.Dial(lookup.Keep(ctx, f.ctx), address)
 	if err != nil {
 		return nil, err
 	}
 	f.noticeMove()
-	l := link.New(f.rt, conn, link.Config{Address: address, NextID: f.nextID, Resumed: f.raiseDoubt})
+	l := link.New(f.rt, conn, link.Config{Address: address, Version: version, NextID: f.nextID, Resumed: f.raiseDoubt})
 
 	deadline := f.rt.Now().Add(message.MaxSilence)
 	if d, ok := ctx.Deadline(); ok && d.Before(deadline) {
@@ -268,14 +268,15 @@ func (f *Finder) receive(l *link.Link) {
 		}
 		switch m := m.(type) {
 		case message.Response:
-			if founders := m.Founders(); founders != nil {
-				f.learnFounders(founders)
-			}
 			l.Deliver(m)
 		case message.ResponseBatch:
 			l.DeliverBatch(m)
 		case message.Hello:
 			f.handleHello(l, m)
+		case message.Founders:
+			f.learnFounders(m)
+		case message.Notification:
+			l.Notify(m)
 		default:
 			return
 		}

@@ -21,8 +21,9 @@ import (
 type Config struct {
 	// Addresses are those at which the search begins.
 	Addresses []string
-	// Dial opens a client's connection to the group at an address.
-	Dial  func(ctx context.Context, address string) (net.Conn, error)
+	// Dial opens a client's connection to the group at an address. version is that
+	// of the transport's handshake.
+	Dial  func(ctx context.Context, address string) (_ net.Conn, version uint16, _ error)
 	Group uint64 // for error messages
 	// Moves is pinning.Guard.Moves, and Members is pinning.Guard.SetMembers. Both may
 	// be nil.

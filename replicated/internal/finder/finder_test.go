@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/replicated/internal/frame"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/rsm"
@@ -71,14 +72,14 @@ func TestConnected(t *testing.T) {
 				Addresses: []string{"a", "b"},
 				Origin:    new(""),
 				Opened:    func(rsm.Limits) error { return nil },
-				Dial: func(_ context.Context, address string) (net.Conn, error) {
+				Dial: func(_ context.Context, address string) (net.Conn, uint16, error) {
 					hello, runs := test.nodes[address]
 					if !runs {
-						return nil, errors.New("refused")
+						return nil, 0, errors.New("refused")
 					}
 					near, far := net.Pipe()
 					go frame.New(far).Post(context.Background(), hello)
-					return near, nil
+					return near, peerversion.Latest, nil
 				},
 			})
 			defer f.Close()

@@ -17,8 +17,10 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/message"
 )
 
 const (
@@ -40,6 +42,8 @@ var ErrTooLarge = errors.New("replicated: a message is too large")
 // Conn is a connection with frames. One goroutine reads, and any number may write.
 // The exported fields are set before the Conn is shared.
 type Conn struct {
+	// Version is that of the transport's handshake. It decides the form of notifications.
+	Version uint16
 	// MaxRead is the size of the largest message that is accepted.
 	MaxRead int
 	// ReadTimeout and WriteTimeout apply to each piece of a message. 0 means none.
@@ -61,9 +65,10 @@ type Conn struct {
 	joining chan machine.Data
 }
 
-// New returns a Conn without timeouts.
+// New returns a Conn with the latest version, and without timeouts.
 func New(conn net.Conn) *Conn {
 	c := &Conn{
+		Version: peerversion.Latest,
 		MaxRead: maxSize,
 		rt:      sched.Of(conn),
 		conn:    conn,
@@ -240,7 +245,7 @@ func (c *Conn) appendFrames(out []byte, m machine.Data) []byte {
 	}
 	start := len(out)
 	out = append(out, 0, 0, 0, 0) // the length is known only afterwards
-	out = m.AppendTo(out)
+	out = message.For(c.Version, m).AppendTo(out)
 	binary.BigEndian.PutUint32(out[start:], uint32(len(out)-start-headerSize))
 	return out
 }

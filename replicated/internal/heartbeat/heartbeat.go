@@ -76,7 +76,7 @@ func (s *Sender) Run(ctx context.Context, conn *frame.Conn, paused *atomic.Bool,
 			return
 		}
 		if first { // after the hello, which clients expect first
-			for _, a := range message.Announcements(s.config.Traces) {
+			for _, a := range message.Announcements(conn.Version, s.config.Traces) {
 				conn.Post(ctx, a)
 			}
 		}
@@ -157,7 +157,7 @@ func (s *Sender) sendRunning(ctx context.Context, c *client) {
 		return
 	}
 	c.running = running
-	c.conn.Post(ctx, running.Notification())
+	c.conn.Post(ctx, running)
 }
 
 func (s *Sender) sendRunLength(ctx context.Context, c *client) {
@@ -166,7 +166,7 @@ func (s *Sender) sendRunLength(ctx context.Context, c *client) {
 	}
 	if length := message.RunLength(s.config.RunLength()); length != c.runLength {
 		c.runLength = length
-		c.conn.Post(ctx, length.Notification())
+		c.conn.Post(ctx, length)
 	}
 }
 
@@ -176,7 +176,7 @@ func (s *Sender) sendFounders(ctx context.Context, c *client) {
 		return
 	}
 	c.founders = known
-	c.conn.Post(ctx, known.Notification())
+	c.conn.Post(ctx, known)
 }
 
 // forClients returns at most replog.MostMembers members. That is enough to find the

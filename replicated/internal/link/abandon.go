@@ -51,7 +51,7 @@ func (l *Link) keepOnlyRunning() bool {
 	}
 	if !l.abandoned {
 		// The write may block, until the connection is closed.
-		l.rt.Go(func() { l.frames.Post(context.Background(), message.Abandoned) })
+		l.rt.Go(func() { l.frames.Post(context.Background(), message.Abandoned{}) })
 	}
 	l.abandoned = true
 	l.leaving = true

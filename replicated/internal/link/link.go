@@ -19,6 +19,8 @@ import (
 // Config connects a Link to its client. The functions must not block.
 type Config struct {
 	Address string
+	// Version is that of the transport's handshake.
+	Version uint16
 	// NextID returns a new multiple of proposal.IDStride.
 	NextID func() machine.RequestID
 	// Resumed is called when a request ends a pause, during which the node may have
@@ -27,7 +29,7 @@ type Config struct {
 }
 
 // Link is one connection. One goroutine calls Read, and passes the messages to
-// Observe, Deliver or DeliverBatch. All other methods are safe for concurrent use.
+// Observe, Notify, Deliver or DeliverBatch. All other methods are safe for concurrent use.
 type Link struct {
 	// RequiredVersion is a version that the log behind this connection is known to
 	// require.
@@ -63,11 +65,13 @@ type Link struct {
 // New returns a Link whose first message has not been read. Until Establish, reading
 // has only the deadline that the caller has set on conn.
 func New(rt *sched.Scheduler, conn net.Conn, c Config) *Link {
+	frames := frame.New(conn)
+	frames.Version = c.Version
 	return &Link{
 		CheckingSession: make(chan struct{}, 1),
 		rt:              rt,
 		config:          c,
-		frames:          frame.New(conn),
+		frames:          frames,
 		lost:            make(chan struct{}),
 		calls:           map[machine.RequestID]chan rsm.Outcome{},
 	}
@@ -202,14 +206,14 @@ func (l *Link) Pause(ctx context.Context) {
 		return
 	}
 
-	l.frames.Post(ctx, message.PauseHellos)
+	l.frames.Post(ctx, message.PauseHellos{})
 	l.mu.Lock()
 	overtaken := !l.paused
 	l.mu.Unlock()
 	if overtaken {
 		// A request may have been written first. The node would then pause while
-		// this link expects heartbeats. Any message ends the pause.
-		l.frames.Post(ctx, message.ReadsTimeouts)
+		// this link expects heartbeats.
+		l.frames.Post(ctx, message.ResumeHellos{})
 	}
 }
 

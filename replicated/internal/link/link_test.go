@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/frame"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -21,7 +22,7 @@ import (
 func newLink(t *testing.T) (*Link, *frame.Conn) {
 	near, far := net.Pipe()
 	t.Cleanup(func() { far.Close() })
-	return New(nil, near, Config{NextID: proposal.NewIDs(0).Next, Resumed: func() {}}), frame.New(far)
+	return New(nil, near, Config{Version: peerversion.Latest, NextID: proposal.NewIDs(0).Next, Resumed: func() {}}), frame.New(far)
 }
 
 // A client that expects heartbeats from a paused node drops a healthy connection.
@@ -46,7 +47,7 @@ func TestClientAndNodeAgreeOnAPause(t *testing.T) {
 			last, err = message.Decode(b)
 			require.NoError(t, err)
 		}
-		require.Equal(t, message.ReadsTimeouts, last)
+		require.Equal(t, message.ResumeHellos{}, last)
 	})
 }
 
@@ -69,13 +70,13 @@ func TestARunningQueryKeepsAnAbandonedLinkOpen(t *testing.T) {
 		defer cancel()
 		running := call(ctx)
 		waiting := call(t.Context())
-		l.Deliver(message.Running{proposal.IDStride}.Notification())
+		l.Notify(message.Running{proposal.IDStride})
 
 		l.Abandon()
 		require.NoError(t, <-waiting)
 		b, err := node.Read()
 		require.NoError(t, err)
-		require.Equal(t, message.Abandoned.AppendTo(nil), b)
+		require.Equal(t, message.Abandoned{}.AppendTo(nil), b)
 		o, err := l.Call(t.Context(), query)
 		require.NoError(t, err)
 		require.Equal(t, rsm.NotApplied, o.Kind)

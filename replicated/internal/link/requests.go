@@ -64,7 +64,7 @@ func (l *Link) withRemaining(ctx context.Context, request machine.Data) machine.
 		return request
 	}
 	remaining := message.Remaining(deadline.Remaining(l.rt.Now(), until))
-	return frame.Prefixed{Prefix: remaining.Notification(), Data: request}
+	return frame.Prefixed{Prefix: remaining, Data: request}
 }
 
 // await waits for a response. The outcome is Unknown if the connection is lost.
@@ -126,23 +126,20 @@ func (l *Link) addBatch(id machine.RequestID, b *proposal.Batch) (added, resumed
 	return true, l.resume()
 }
 
-// Deliver takes a response or a notification.
+// Notify takes a notification.
+func (l *Link) Notify(n message.Notification) {
+	switch n := n.(type) {
+	case message.Running:
+		l.setRunning(n)
+	case message.Ping:
+		l.returnPing(n)
+	case message.RunLength:
+		l.runLength.Store(int32(n))
+	}
+}
+
+// Deliver takes a response.
 func (l *Link) Deliver(r message.Response) {
-	if running, ok := r.Running(); ok {
-		l.setRunning(running)
-		return
-	}
-	if _, ok := r.Ping(); ok {
-		l.returnPing(r)
-		return
-	}
-	if length, ok := r.RunLength(); ok {
-		l.runLength.Store(int32(length))
-		return
-	}
-	if r.ID == 0 {
-		return // one of message.Announcements
-	}
 	// A batch of one entry is sent as a Forward.
 	inBatch := l.settle(r.ID, r.Outcome)
 	if inBatch {
@@ -158,7 +155,7 @@ func (l *Link) Deliver(r message.Response) {
 
 // returnPing sends a ping back, unless the last one is still being written. The write may
 // block until the connection is closed, so it must not hold up the reader.
-func (l *Link) returnPing(ping message.Response) {
+func (l *Link) returnPing(ping message.Ping) {
 	if l.returning.Swap(true) {
 		return
 	}

@@ -35,8 +35,8 @@ type ExecutorConfig struct {
 	CatchingUpTo func(machine.Machine) []replog.Member
 	// NodeAt returns the ID of the node that runs at an address.
 	NodeAt func(ctx context.Context, address string) (machine.NodeID, error)
-	// Send sends a message to another node. Delivery is not guaranteed.
-	Send func(to machine.NodeID, m machine.Data)
+	// Notify sends a notification to another node. Delivery is not guaranteed.
+	Notify func(to machine.NodeID, m message.Notification)
 
 	// An edit waits for up to QueueTimeout, and then runs for up to RunTimeout. So
 	// one that waits for a node does not block the others.

@@ -146,7 +146,7 @@ func (l *learners) await(ctx context.Context, ids []machine.NodeID) bool {
 		// The eligible ones are asked too, or their confirmations would expire.
 		for _, id := range ids {
 			if l.config.Peers.Peer(id).Connected {
-				l.config.Send(id, message.AppliedQuery(l.record(id).target).Notification())
+				l.config.Notify(id, message.AppliedQuery(l.record(id).target))
 			}
 		}
 		_ = delay.Wait(ctx, l.rt, l.config.Life.Stopped()) // the next round checks ctx

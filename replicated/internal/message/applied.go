@@ -1,16 +1,12 @@
 package message
 
 import (
+	"fmt"
+
 	"github.com/tenet-go/tenet/internal/wire"
-	"github.com/tenet-go/tenet/rsm"
 )
 
-// The kinds of the notifications with which a leader learns whether it may promote a
-// learner.
-const (
-	kindAppliedQuery  = 0x61736b
-	kindAppliedReport = 0x6170706c
-)
+// With these notifications, a leader learns whether it may promote a learner.
 
 // maxReason bounds AppliedReport.Reason, in bytes.
 const maxReason = 1024
@@ -18,18 +14,12 @@ const maxReason = 1024
 // AppliedQuery asks a learner whether it has applied the log up to this index.
 type AppliedQuery uint64
 
-// Notification returns the message that carries q.
-func (q AppliedQuery) Notification() Response {
-	return Response{Outcome: rsm.Outcome{Seq: kindAppliedQuery, Session: uint64(q)}}
-}
+func (q AppliedQuery) String() string { return fmt.Sprintf("is index %d applied", uint64(q)) }
 
-// AppliedQuery returns the query that a notification carries, and whether it is of that
-// kind.
-func (r Response) AppliedQuery() (_ AppliedQuery, ok bool) {
-	if r.ID != 0 || r.Outcome.Seq != kindAppliedQuery {
-		return 0, false
-	}
-	return AppliedQuery(r.Outcome.Session), true
+// AppendTo appends the encoding to b.
+func (q AppliedQuery) AppendTo(b []byte) []byte {
+	b = append(b, tagAppliedQuery)
+	return wire.AppendUint(b, q)
 }
 
 // AppliedReport is the response to an AppliedQuery. A learner that fails also sends one
@@ -46,24 +36,26 @@ type AppliedReport struct {
 	Failed bool
 }
 
-// Notification returns the message that carries a.
-func (a AppliedReport) Notification() Response {
-	b := wire.AppendUints(nil, a.Confirmed, a.Applied)
-	b = wire.AppendString(b, a.Reason[:min(len(a.Reason), maxReason)])
-	b = wire.AppendBool(b, a.Failed)
-	return Response{Outcome: rsm.Outcome{Seq: kindAppliedReport, Result: string(b)}}
+func (a AppliedReport) String() string { return fmt.Sprintf("index %d is applied", a.Applied) }
+
+// AppendTo appends the encoding to b.
+func (a AppliedReport) AppendTo(b []byte) []byte {
+	return a.appendContent(append(b, tagAppliedReport))
 }
 
-// AppliedReport returns the report that a notification carries, and whether it is a
-// valid one of that kind.
-func (r Response) AppliedReport() (a AppliedReport, ok bool) {
-	if r.ID != 0 || r.Outcome.Seq != kindAppliedReport {
-		return a, false
+func (a AppliedReport) appendContent(b []byte) []byte {
+	b = wire.AppendUints(b, a.Confirmed, a.Applied)
+	b = wire.AppendString(b, a.Reason[:min(len(a.Reason), maxReason)])
+	return wire.AppendBool(b, a.Failed)
+}
+
+func readAppliedReport(r *wire.Reader) (a AppliedReport) {
+	a.Confirmed = r.Uvarint("the confirmed index")
+	a.Applied = r.Uvarint("the applied index")
+	a.Reason = r.String("the reason")
+	a.Failed = r.Bool("whether the node has failed")
+	if len(a.Reason) > maxReason {
+		r.Fail("the reason has %d bytes, expected at most %d", len(a.Reason), maxReason)
 	}
-	in := wire.OfString(r.Outcome.Result)
-	a.Confirmed = in.Uvarint("the confirmed index")
-	a.Applied = in.Uvarint("the applied index")
-	a.Reason = in.String("the reason")
-	a.Failed = in.Bool("whether the node has failed")
-	return a, in.End() == nil && len(a.Reason) <= maxReason
+	return a
 }

@@ -1,20 +1,26 @@
 package message
 
-import "github.com/tenet-go/tenet/rsm"
+import (
+	"fmt"
 
-// Clock is a reading of a node's wall clock, in milliseconds since 1970.
+	"github.com/tenet-go/tenet/internal/wire"
+)
+
+// ClockQuery requests a Clock from another node.
+type ClockQuery struct{}
+
+func (ClockQuery) String() string { return "read the clock" }
+
+// AppendTo appends the encoding to b.
+func (ClockQuery) AppendTo(b []byte) []byte { return append(b, tagClockQuery) }
+
+// Clock is a reading of a node's wall clock, in milliseconds since 1970. It is not 0.
 type Clock uint64
 
-// AskClock is no reading. It requests one from the node that receives it.
-const AskClock Clock = 0
+func (c Clock) String() string { return fmt.Sprintf("the clock shows %d", uint64(c)) }
 
-// Notification returns the message that carries c to another node.
-func (c Clock) Notification() Response {
-	return Response{Outcome: rsm.Outcome{Seq: kindClock, Session: uint64(c)}}
+// AppendTo appends the encoding to b.
+func (c Clock) AppendTo(b []byte) []byte {
+	b = append(b, tagClock)
+	return wire.AppendUint(b, c)
 }
-
-// IsClock reports whether a response is a notification with a Clock.
-func (r Response) IsClock() bool { return r.ID == 0 && r.Outcome.Seq == kindClock }
-
-// Clock returns the content of a response for which IsClock holds.
-func (r Response) Clock() Clock { return Clock(r.Outcome.Session) }

@@ -1,6 +1,7 @@
 package message
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -15,17 +16,12 @@ import (
 // Remaining is how long the caller of the next Query on a connection still waits.
 type Remaining time.Duration
 
-// Notification returns the message that carries r to a node.
-func (r Remaining) Notification() Response {
-	return Response{Outcome: rsm.Outcome{Seq: kindRemaining, Session: uint64(time.Duration(r).Microseconds())}}
-}
+func (r Remaining) String() string { return fmt.Sprintf("%v remain", time.Duration(r)) }
 
-// Remaining returns the time that a notification carries, and whether it is of that kind.
-func (r Response) Remaining() (_ time.Duration, ok bool) {
-	if r.ID != 0 || r.Outcome.Seq != kindRemaining {
-		return 0, false
-	}
-	return deadline.Microseconds(r.Outcome.Session), true
+// AppendTo appends the encoding to b.
+func (r Remaining) AppendTo(b []byte) []byte {
+	b = append(b, tagRemaining)
+	return appendTimeout(b, time.Duration(r))
 }
 
 // Respond returns the response to q for a send queue.

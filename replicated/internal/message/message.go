@@ -2,7 +2,7 @@
 // the log: between clients and nodes, and among the nodes of a group.
 //
 // A message begins with a tag byte. Numbers are uvarints, and strings are preceded
-// by their length.
+// by their length. Release 7 knows the notifications only in another form: see [For].
 package message
 
 import (
@@ -20,16 +20,33 @@ import (
 )
 
 const (
-	tagUntimedForward byte = 1 // only from release 7
-	tagResponse       byte = 2
-	tagQuery          byte = 3
-	tagHello          byte = 4
-	tagEdit           byte = 5
-	tagRemovedHello   byte = 6
-	tagForward        byte = 7
-	tagTracedForward  byte = 8
-	tagForwardBatch   byte = 9
-	tagResponseBatch  byte = 10
+	// The tag 1 is tagUntimedForward.
+	tagResponse      byte = 2
+	tagQuery         byte = 3
+	tagHello         byte = 4
+	tagEdit          byte = 5
+	tagRemovedHello  byte = 6
+	tagForward       byte = 7
+	tagTracedForward byte = 8
+	tagForwardBatch  byte = 9
+	tagResponseBatch byte = 10
+
+	// The notifications from a client to a node.
+	tagPauseHellos  byte = 11
+	tagResumeHellos byte = 12
+	tagAbandoned    byte = 13
+	tagRemaining    byte = 14
+	// Those from a node to a client.
+	tagPing      byte = 15 // the client sends it back
+	tagRunLength byte = 16
+	tagRunning   byte = 17
+	tagFounders  byte = 18
+	// Those between nodes.
+	tagComparison    byte = 19
+	tagClockQuery    byte = 20
+	tagClock         byte = 21
+	tagAppliedQuery  byte = 22
+	tagAppliedReport byte = 23
 )
 
 const (
@@ -48,7 +65,9 @@ func Decode(b []byte) (any, error) {
 	r := wire.NewReader(b)
 	var m any
 	switch tag := r.Byte("the kind of message"); tag {
-	case tagUntimedForward, tagForward, tagTracedForward:
+	case tagUntimedForward:
+		m = readUntimedForward(r)
+	case tagForward, tagTracedForward:
 		m = readForward(r, tag)
 	case tagResponse:
 		m = Response{ID: readID(r), Outcome: readOutcome(r)}
@@ -63,9 +82,47 @@ func Decode(b []byte) (any, error) {
 	case tagEdit:
 		m = readEdit(r)
 	default:
-		r.Fail("unknown message kind %d", tag)
+		m = readNotification(r, tag)
 	}
-	return wire.Finish(r, "replicated: message", m)
+	m, err := wire.Finish(r, "replicated: message", m)
+	if err != nil {
+		return nil, err
+	}
+	return undisguise(m)
+}
+
+// readNotification fails r if the tag is unknown.
+func readNotification(r *wire.Reader, tag byte) Notification {
+	switch tag {
+	case tagPauseHellos:
+		return PauseHellos{}
+	case tagResumeHellos:
+		return ResumeHellos{}
+	case tagAbandoned:
+		return Abandoned{}
+	case tagRemaining:
+		return Remaining(readTimeout(r))
+	case tagPing:
+		return pingOf(r.Uvarint("the time of the ping"))
+	case tagRunLength:
+		return runLengthOf(r.Uvarint("the number of commands"))
+	case tagRunning:
+		return readRunning(r)
+	case tagFounders:
+		return readFounders(r)
+	case tagComparison:
+		return Comparison(r.String("the comparison"))
+	case tagClockQuery:
+		return ClockQuery{}
+	case tagClock:
+		return Clock(r.Uvarint("the clock"))
+	case tagAppliedQuery:
+		return AppliedQuery(r.Uvarint("the index"))
+	case tagAppliedReport:
+		return readAppliedReport(r)
+	}
+	r.Fail("unknown message kind %d", tag)
+	return nil
 }
 
 func readID(r *wire.Reader) machine.RequestID { return machine.RequestID(r.Uvarint("the request")) }
@@ -107,9 +164,7 @@ func readForward(r *wire.Reader, tag byte) Forward {
 			r.Fail("the span has %d bytes, expected 1 to %d", len(f.Span), MaxSpan)
 		}
 	}
-	if tag != tagUntimedForward {
-		f.Timeout = readTimeout(r)
-	}
+	f.Timeout = readTimeout(r)
 	f.ID = readID(r)
 	f.Entry = r.String("the entry")
 	return f
@@ -131,8 +186,7 @@ func readTimeout(r *wire.Reader) time.Duration {
 	return deadline.Microseconds(r.Uvarint("the timeout"))
 }
 
-// Response is the outcome of a Forward, a Query or an Edit. With ID 0, it is a
-// notification instead: see notification.go.
+// Response is the outcome of a Forward, a Query or an Edit. Its ID is not 0.
 type Response struct {
 	ID      machine.RequestID
 	Outcome rsm.Outcome

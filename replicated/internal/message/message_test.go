@@ -36,7 +36,10 @@ func FuzzMessage(f *testing.F) {
 		f.Add(message.Edit{ID: 1, Verb: v, Version: 2, Members: members}.AppendTo(nil))
 		f.Add(message.Edit{Verb: v}.AppendTo(nil))
 	}
-	f.Add(message.AppliedReport{Confirmed: 1, Applied: 2, Reason: "r", Failed: true}.Notification().AppendTo(nil))
+	for _, n := range notifications {
+		f.Add(n.message.AppendTo(nil))
+		f.Add(message.For(release7, n.message).AppendTo(nil))
+	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, err := message.Decode(b)
 		if err != nil {
@@ -45,11 +48,6 @@ func FuzzMessage(f *testing.F) {
 		again, err := message.Decode(m.(machine.Data).AppendTo(nil))
 		require.NoError(t, err)
 		require.Equal(t, m, again)
-		response, _ := m.(message.Response)
-		if report, ok := response.AppliedReport(); ok {
-			reportAgain, _ := report.Notification().AppliedReport()
-			require.Equal(t, report, reportAgain)
-		}
 		if e, ok := m.(message.Edit); ok && e.Verb != message.ListMembers && e.Verb != message.TransferLeadership {
 			if after, err := membership.Apply(e, replog.Voters(1, 2, 3)); err != nil {
 				require.ErrorIs(t, err, replog.ErrMembers)
@@ -68,24 +66,7 @@ func TestEncodings(t *testing.T) {
 		"\x03\x07\x01q":                      message.Query{ID: 7, Text: "q"},
 		"\x05\x07\x01\x02\x00":               message.Edit{ID: 7, Verb: message.SetMembers, Version: 2},
 		"\x06\x00\x00\x00\x01o\x01l\x02\x00": message.Hello{Origin: "o", Leader: "l", Version: 2, Removed: true},
-		"\x02\x00\x00\x00\x00\x00\x00":       message.ReadsTimeouts,
-		"\x02\x00\x00\x00\x01\x00\x00":       message.PauseHellos,
-		"\x02\x00\x00\x00\x02\x00\x00":       message.ReadsTraces,
-		"\x02\x00\x00\x00\x03\x00\x00":       message.ReadsBatches,
 	} {
 		require.Equal(t, want, string(m.AppendTo(nil)), m.String())
 	}
-}
-
-// Release 7 sends it until it has learned that its receiver reads timeouts.
-func TestAForwardWithoutATimeoutHasNoLimit(t *testing.T) {
-	m, err := message.Decode([]byte("\x01\x07\x01e"))
-	require.NoError(t, err)
-	require.Equal(t, message.Forward{ID: 7, Entry: "e"}, m)
-}
-
-func TestFoundersTravelInANotification(t *testing.T) {
-	founders := message.Founders{1: "a", 2: "b"}
-	require.Equal(t, founders, founders.Notification().Founders())
-	require.Nil(t, message.ReadsBatches.Founders())
 }

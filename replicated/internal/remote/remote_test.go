@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/replicated/internal/finder"
 	"github.com/tenet-go/tenet/replicated/internal/frame"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -44,7 +45,7 @@ func (c *cluster) Apply(_ uint64, command string) string {
 func newClient(limits rsm.Limits, current **cluster) *Client {
 	return New(nil, tracing.Tracer{}, finder.Config{
 		Addresses: []string{"a"},
-		Dial: func(context.Context, string) (net.Conn, error) {
+		Dial: func(context.Context, string) (net.Conn, uint16, error) {
 			near, far := net.Pipe()
 			go func(c *cluster, conn *frame.Conn) {
 				conn.Post(context.Background(), message.Hello{Limits: limits, Leader: "a"})
@@ -54,7 +55,7 @@ func newClient(limits rsm.Limits, current **cluster) *Client {
 					conn.Post(context.Background(), message.Response{ID: f.ID, Outcome: c.apply(f.Entry)})
 				}
 			}(*current, frame.New(far))
-			return near, nil
+			return near, peerversion.Latest, nil
 		},
 	})
 }

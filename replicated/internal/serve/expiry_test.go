@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/fake"
 	"github.com/tenet-go/tenet/replicated/internal/frame"
@@ -40,11 +41,11 @@ func TestOnlyTheResultsOfCallersThatHaveLeftAreDropped(t *testing.T) {
 		})
 		near, far := net.Pipe()
 		defer near.Close()
-		go s.Serve(far)
+		go s.Serve(far, peerversion.Latest)
 
 		client := frame.New(near)
 		within := func(id machine.RequestID, timeout time.Duration) machine.Data {
-			return frame.Prefixed{Prefix: message.Remaining(timeout).Notification(), Data: message.Query{ID: id}}
+			return frame.Prefixed{Prefix: message.Remaining(timeout), Data: message.Query{ID: id}}
 		}
 		for _, query := range []machine.Data{within(1, time.Second), within(2, time.Second), message.Query{ID: 3}, within(4, time.Minute)} {
 			client.Post(t.Context(), query)

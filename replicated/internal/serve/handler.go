@@ -205,7 +205,7 @@ func (h *Handler) ended(c *Conn, received time.Time, timeout time.Duration, read
 	begun := received.Add(-time.Duration(c.roundTrip.last.Load()))
 	h.config.Ended(begun, timeout, readOnly, o.Kind == rsm.Applied)
 	if c.roundTrip.due(received) {
-		c.respond(c.roundTrip.ping(h.rt.Now()).Notification())
+		c.respond(c.roundTrip.ping(h.rt.Now()))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/longpoll"
+	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/fake"
 	"github.com/tenet-go/tenet/replicated/internal/frame"
@@ -77,7 +78,7 @@ func TestResponses(t *testing.T) {
 			}
 			near, far := net.Pipe()
 			defer near.Close()
-			go s.Serve(far)
+			go s.Serve(far, peerversion.Latest)
 
 			client := frame.New(near)
 			client.Post(t.Context(), test.request)
@@ -112,12 +113,12 @@ func TestAnAbandonedQueryDoesNotBegin(t *testing.T) {
 		})
 		near, far := net.Pipe()
 		defer near.Close()
-		go s.Serve(far)
+		go s.Serve(far, peerversion.Latest)
 
 		client := frame.New(near)
 		client.Post(t.Context(), message.Query{ID: 7, Text: "q"})
 		synctest.Wait()
-		client.Post(t.Context(), message.Abandoned)
+		client.Post(t.Context(), message.Abandoned{})
 		synctest.Wait()
 		close(unlocked)
 		b, err := client.Read()

@@ -96,8 +96,8 @@ func (s *Server) Track() {
 
 // Serve serves one client until it disconnects or the node stops. The heartbeats
 // report the leader so that the client can switch to it, but a client that stays is
-// served too.
-func (s *Server) Serve(conn net.Conn) {
+// served too. version is that of the transport's handshake.
+func (s *Server) Serve(conn net.Conn, version uint16) {
 	defer conn.Close()
 	life := s.config.Life
 	if !life.BeginTask() {
@@ -105,7 +105,7 @@ func (s *Server) Serve(conn net.Conn) {
 	}
 	defer life.EndTask()
 
-	c := s.newConn(conn)
+	c := s.newConn(conn, version)
 	connected, disconnect := context.WithCancel(context.Background())
 	defer life.Attend(func() { c.goroutines.Wait(s.rt) })
 	defer disconnect() // before the wait, because it ends those goroutines
@@ -119,8 +119,9 @@ func (s *Server) Serve(conn net.Conn) {
 	}
 }
 
-func (s *Server) newConn(conn net.Conn) *Conn {
+func (s *Server) newConn(conn net.Conn, version uint16) *Conn {
 	frames := frame.New(conn)
+	frames.Version = version
 	frames.MaxRead = message.MaxRequest
 	frames.Budget = s.Receiving
 	// A client may be idle for any time. But one that stalls within a message, in
@@ -156,29 +157,26 @@ func (s *Server) readRequests(connected context.Context, c *Conn) error {
 		if err != nil {
 			return err
 		}
-		if m == message.PauseHellos {
+		switch next := m.(type) {
+		case message.PauseHellos:
 			// Any message ends the pause.
 			c.paused.Store(true)
 			_ = c.frames.Idle() // reading fails too then
 			c.paused.Store(false)
 			continue
-		}
-		if m == message.Abandoned {
+		case message.Abandoned:
 			// The requests end as if the client had disconnected. The heartbeats
 			// continue, and a query that is running still responds.
 			abandon()
 			continue
-		}
-		switch next := m.(type) {
-		case message.Response:
-			if ping, ok := next.Ping(); ok {
-				c.roundTrip.returned(s.rt.Now(), ping)
-				continue
-			}
-			if remaining, ok := next.Remaining(); ok {
-				expiry = deadline.Expiry(s.rt.Now(), remaining)
-				continue
-			}
+		case message.Ping:
+			c.roundTrip.returned(s.rt.Now(), next)
+			continue
+		case message.Remaining:
+			expiry = deadline.Expiry(s.rt.Now(), time.Duration(next))
+			continue
+		case message.Notification:
+			continue // such as ResumeHellos, which has ended the pause by arriving
 		case message.Query:
 			next.Expiry = expiry
 			m = next
