@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -62,26 +65,43 @@ func TestSameClusterSurvivesARestartButNotEmptyDisks(t *testing.T) {
 	})
 }
 
+// gatedNetwork fails all dials while closed is set.
+type gatedNetwork struct {
+	transport.Network
+	closed atomic.Bool
+}
+
+func (n *gatedNetwork) Dial(ctx context.Context, address string) (net.Conn, error) {
+	if n.closed.Load() {
+		return nil, errors.New("no new connections")
+	}
+	return n.Network.Dial(ctx, address)
+}
+
 // The client's only dial shows it one data directory, which the second cluster does not list.
 func TestAClientThatHasDialedDuringTheFoundingNoticesASecondOne(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {
 		first := s.start(s.config(1, 1, 2, 3))
-		client, err := replicated.Dial(t.Context(), []string{"host1:1"}, s.client())
+		config := s.client()
+		network := &gatedNetwork{Network: config.Network}
+		config.Network = network
+		client, err := replicated.Dial(t.Context(), []string{"host1:1"}, config)
 		require.NoError(t, err)
+		defer func() { require.NoError(t, client.Close()) }()
 		same := client.SameCluster()
-		// Node 1 becomes the leader, so the client has no reason to dial again.
-		patient := s.config(2, 1, 2, 3)
-		patient.ElectionTimeout = time.Minute
-		second := s.start(patient)
+
+		// As if node 1 had won the election before the client looked for another node.
+		network.closed.Store(true)
+		second := s.start(s.config(2, 1, 2, 3))
 		s.add(first, "1", "1")
 		time.Sleep(10 * time.Second) // virtual
 		require.NoError(t, same.Err())
 		s.close(first, second)
 
 		defer s.close(s.start(s.config(2, 1, 2, 3)), s.start(s.config(3, 1, 2, 3)))
+		network.closed.Store(false)
 		time.Sleep(time.Minute)
 		require.ErrorIs(t, context.Cause(same), replicated.ErrReplaced)
-		require.NoError(t, client.Close())
 	})
 }
 
