@@ -13,7 +13,7 @@ import (
 
 // A client has raised the alarm NOSPACE, which stops writes until it is disarmed.
 func TestReleasedDataWithAnAlarm(t *testing.T) {
-	for _, release := range []string{"dd5ee4ed"} {
+	for _, release := range []string{"dd5ee4ed", "15c13a1f2"} {
 		t.Run(release, func(t *testing.T) {
 			f := newFixture(t, release)
 			archive := must(zip.OpenReader(f.path("alarm.zip")))

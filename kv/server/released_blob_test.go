@@ -34,7 +34,7 @@ func largeValue(write int) string {
 }
 
 func TestReleasedDataInBlobFiles(t *testing.T) {
-	for _, release := range []string{"81f45b62", "234cdcbd", "dd5ee4ed"} {
+	for _, release := range []string{"81f45b62", "234cdcbd", "dd5ee4ed", "15c13a1f2"} {
 		t.Run(release, func(t *testing.T) {
 			f := newFixture(t, release)
 			archive := must(zip.OpenReader(f.path("blobs.zip")))

@@ -13,7 +13,7 @@ import (
 
 // The fixture is of node 1. It and node 2 have moved to https, and node 3 has not.
 func TestReleasedDataOnPeerSchemes(t *testing.T) {
-	for _, release := range []string{"234cdcbd", "dd5ee4ed"} {
+	for _, release := range []string{"234cdcbd", "dd5ee4ed", "15c13a1f2"} {
 		t.Run(release, func(t *testing.T) {
 			f := newFixture(t, release)
 			archive := must(zip.OpenReader(f.path("schemes.zip")))

@@ -37,7 +37,7 @@ var releasedFixtures = map[string]func(*fixture) string{
 }
 
 func TestReleasedData(t *testing.T) {
-	for _, release := range []string{"d16ed477", "81f45b62", "234cdcbd", "dd5ee4ed"} {
+	for _, release := range []string{"d16ed477", "81f45b62", "234cdcbd", "dd5ee4ed", "15c13a1f2"} {
 		for name, open := range releasedFixtures {
 			t.Run(release+"/"+name, func(t *testing.T) {
 				f := newFixture(t, release)

@@ -20,7 +20,7 @@ import (
 // The fixture is the only voter of a cluster that uses the program's snapshot store.
 // Its snapshot and its log tail each have a command and a staged server.
 func TestReleasedDataWithASnapshotStore(t *testing.T) {
-	for _, release := range []string{"dd5ee4ed"} {
+	for _, release := range []string{"dd5ee4ed", "15c13a1f2"} {
 		synctest.Test(t, func(t *testing.T) {
 			want, err := os.ReadFile(filepath.Join("testdata", release, "store.txt"))
 			require.NoError(t, err)

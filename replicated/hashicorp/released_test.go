@@ -25,7 +25,7 @@ import (
 // The fixture is the only voter of an imported cluster. Its snapshot and its log
 // tail each have a command and the name of a nonvoter.
 func TestReleasedData(t *testing.T) {
-	for _, release := range []string{"d16ed477", "81f45b62", "234cdcbd", "dd5ee4ed"} {
+	for _, release := range []string{"d16ed477", "81f45b62", "234cdcbd", "dd5ee4ed", "15c13a1f2"} {
 		synctest.Test(t, func(t *testing.T) {
 			want, err := os.ReadFile(filepath.Join("testdata", release, "server.txt"))
 			require.NoError(t, err)

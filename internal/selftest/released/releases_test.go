@@ -23,6 +23,8 @@ type release struct {
 	// checkout's versions of third-party modules, instead of the release's. None
 	// of those may define a stored format.
 	currentDependencies []string
+	// experiment, unless it is empty, is the GOEXPERIMENT of the writers.
+	experiment string
 }
 
 // A writer is the test files of a package that write its fixtures, in tests
@@ -33,7 +35,9 @@ type writer struct {
 }
 
 var (
-	releases = []release{release20c9781, releaseD16ed477, release81f45b62, release234cdcbd, releaseDd5ee4ed}
+	releases = []release{
+		release20c9781, releaseD16ed477, release81f45b62, release234cdcbd, releaseDd5ee4ed, releaseDd5ee4edOldJSON, release15c13a1f2,
+	}
 
 	release20c9781 = release{
 		name: "20c9781", commit: "20c9781858779bb43e62259d94118f27bdbd3abb",
@@ -113,8 +117,42 @@ var (
 			}},
 		},
 	}
+	// This is release 6 with the encoding/json of Go 1.26. Its writer is small,
+	// because the standard library is compiled again for it.
+	releaseDd5ee4edOldJSON = release{
+		name: "dd5ee4ed-old-json", commit: releaseDd5ee4ed.commit,
+		writers: []writer{{".", "internal/selftest/released", []string{
+			"journal_test.go", "clipper_test.go", "testdata/writer/clips_test.go", "testdata/writer/dd5ee4ed_old_json_test.go",
+		}}},
+		experiment: "nojsonv2",
+	}
 	release15c13a1f2 = release{
 		name: "15c13a1f2", commit: "15c13a1f279fe62b1f8762dd47a67c9fd86c8920",
+		fixtures: slices.Concat(releaseDd5ee4ed.fixtures, fixturesSince15c13a1f2),
+		writers: []writer{
+			{".", "internal/selftest/released", []string{
+				"transcript_test.go", "services_test.go", "services_d16ed477_test.go", "journal_test.go",
+				"services_81f45b62_test.go", "transactions_test.go", "services_234cdcbd_test.go", "mappings_test.go",
+				"services_dd5ee4ed_test.go", "clipper_test.go",
+				"services_15c13a1f2_test.go", "values_test.go", "samples_test.go", "describe_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/since_d16ed477_test.go",
+				"testdata/writer/since_81f45b62_test.go", "testdata/writer/since_234cdcbd_test.go",
+				"testdata/writer/segments_test.go", "testdata/writer/since_dd5ee4ed_test.go",
+				"testdata/writer/clips_test.go", "testdata/writer/since_15c13a1f2_test.go",
+				"testdata/writer/15c13a1f2_test.go",
+			}},
+			{"kv/server", "kv/server", []string{
+				"released_test.go", "released_blob_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/blob_test.go", "testdata/writer/schemes_test.go",
+				"testdata/writer/alarm_test.go", "testdata/writer/shared_test.go",
+			}},
+			{"replicated/hashicorp", "replicated/hashicorp", []string{
+				"released_test.go", "released_store_test.go", "testdata/writer/write_test.go", "testdata/writer/store_test.go",
+			}},
+			{"compat/raft", "compat/raft", []string{
+				"cluster_test.go", "program_test.go", "released_test.go", "testdata/writer/write_test.go",
+			}},
+		},
 	}
 )
 
@@ -126,6 +164,9 @@ func TestWriteFixtures(t *testing.T) {
 	}
 	i := slices.IndexFunc(releases, func(r release) bool { return r.name == *writeRelease })
 	require.NotEqual(t, -1, i, "unknown release %q: add it to releases_test.go", *writeRelease)
+	if experiment := releases[i].experiment; experiment != "" {
+		t.Setenv("GOEXPERIMENT", experiment)
+	}
 	old := releases[i].export(t)
 	for _, w := range releases[i].writers {
 		t.Run(filepath.Base(w.dir), func(t *testing.T) {
