@@ -1,6 +1,7 @@
 package replicated_test
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -67,4 +68,41 @@ func TestANewNodeIsComparedWithTheStoredHashesOfGo126(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A build that has become stricter rejects a job whose result was a number.
+var (
+	acceptingJobs = encodedAs("1")
+	rejectingJobs = rejecting(errors.New(`json: unknown field "Name"`))
+)
+
+func TestRunningNodesCompareAResultWithTwoSpellings(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		b.start(1, &answeringQueue{answer: acceptingJobs})
+		b.start(2, &answeringQueue{answer: acceptingJobs})
+		b.start(3, &answeringQueue{answer: rejectingJobs})
+		b.offer(1, 1)
+		require.NotZero(t, b.diverges(3).Index)
+	})
+}
+
+// The loose hash of the first result shows that release 6 has not recorded the second.
+func TestAReplayComparesAResultWithTwoSpellingsAfterALooseHash(t *testing.T) {
+	withSecond := func(second answer) answer {
+		return func(command string, n int) string {
+			if n == 1 {
+				return rejecting(errBusy)(command, n)
+			}
+			return second(command, n)
+		}
+	}
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		b.startAllAnswering(withSecond(acceptingJobs))
+		b.offer(1, 2)
+		b.allAgree(2)
+		b.stopAll()
+
+		b.startAllAnswering(withSecond(rejectingJobs))
+		require.NotZero(t, b.serves(1, 2).ReplayDiffers)
+	})
 }

@@ -323,7 +323,7 @@ func (c *comparer) compareDigests(p *peer, m message) {
 			c.requestRange(p)
 			return
 		}
-		if digest.Incomparable(own) {
+		if c.mayBeRespelled(to, own, digest, m) {
 			// Only the spelling may differ, and that must stop no node.
 			p.next = to
 			p.matched = to

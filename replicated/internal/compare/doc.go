@@ -17,7 +17,7 @@
 // the message of a rejection. That doubles the memory, and halves the most hashes
 // beside a snapshot. Two results agree if either hash does, because the hashes that
 // releases up to 6 have stored are only exact ones. Those are not compared with a
-// result of Typed that has U+FFFD, which Go 1.26 spells differently.
+// result of Typed that Go 1.26 spells differently: see resulthash.HasTwoSpellings.
 //
 // A node with state on disk stores the hashes with each transaction, so they
 // survive a restart. Other nodes store those that a peer has not confirmed

@@ -34,7 +34,7 @@ func (c *comparer) receiveVote(voter *peer, m message) {
 		return // the window has moved on since the request
 	}
 	own := c.hashes.Pair(index-1, index)
-	if own.Incomparable(m.pair(0)) {
+	if c.mayBeRespelled(index, own, m.pair(0), m) {
 		return
 	}
 	if voter.votes == nil {

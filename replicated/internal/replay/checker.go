@@ -212,6 +212,9 @@ func (c *Checker) compare(r result, first uint64) error {
 	if !resulthash.HasResult(first) || r.Exact == 0 || r.matches(first) {
 		return nil
 	}
+	if r.index <= c.config.Journal.exactUntil && r.mayBeRespelled(first) {
+		return nil
+	}
 	// A copy of the leader's record shows only which commands were skipped.
 	if resulthash.IsOnlySkips(first) && !r.revives(first) {
 		return nil

@@ -18,7 +18,7 @@ type result struct {
 
 // matches reports whether a recorded hash is one of this result.
 func (r result) matches(hash uint64) bool {
-	if hash == r.Exact || hash == r.Loose || r.mayBeRespelled(hash) {
+	if hash == r.Exact || hash == r.Loose {
 		return true
 	}
 	// This build may return the same bytes in another way than from Typed.
