@@ -4,13 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/jsonread"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -101,7 +101,7 @@ func askSeed(ctx context.Context, rt *sched.Scheduler, c *Config, seed string) (
 	defer conn.Close()
 	defer rt.OnDone(ctx, func() { conn.Close() })()
 	list := memberList{seed: seed}
-	if err := jsonread.Value(conn, maxMemberList, &list); err != nil {
+	if err := json.NewDecoder(io.LimitReader(conn, maxMemberList)).Decode(&list); err != nil {
 		return nil, fmt.Errorf("the node at %s sent no member list; it may be starting, or have neither Address nor Seeds: %w", seed, err)
 	}
 	return &list, nil

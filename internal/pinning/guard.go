@@ -4,15 +4,16 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/jsonread"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -187,7 +188,7 @@ func (g *Guard) fetch(ctx context.Context, address string) (Report, error) {
 	_ = conn.SetDeadline(g.rt.Now().Add(reportTimeout))
 
 	var r Report
-	err = jsonread.Value(conn, maxReport, &r)
+	err = json.NewDecoder(io.LimitReader(conn, maxReport)).Decode(&r)
 	switch {
 	case ctx.Err() != nil:
 		return Report{}, ctx.Err()

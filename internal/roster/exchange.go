@@ -6,13 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/jsonread"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/sched"
 )
@@ -199,7 +199,7 @@ func (r *Roster) receive(conn net.Conn) (c card, _ error) {
 	if err := r.config.TLS.RequirePeer(conn, r.config.Cluster); err != nil {
 		return c, err
 	}
-	if err := jsonread.Value(conn, maxCardBytes, &c); err != nil {
+	if err := json.NewDecoder(io.LimitReader(conn, maxCardBytes)).Decode(&c); err != nil {
 		return c, err
 	}
 	return c, c.check()

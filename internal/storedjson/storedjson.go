@@ -4,6 +4,8 @@ package storedjson
 import (
 	"encoding"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
+	"errors"
 	"log/slog"
 	"reflect"
 	"strings"
@@ -39,14 +41,19 @@ func unknownField[T any](text string) error {
 	if !strings.Contains(text, "{") {
 		return nil
 	}
-	decoder := json.NewDecoder(strings.NewReader(text))
-	decoder.DisallowUnknownFields()
-	// Package json has no type for this error.
-	if err := decoder.Decode(new(T)); err != nil && strings.Contains(err.Error(), "unknown field") {
+	if err := jsonv2.Unmarshal([]byte(text), new(T), strictOptions); errors.Is(err, jsonv2.ErrUnknownName) {
 		return err
 	}
 	return nil
 }
+
+// strictOptions match names as json.Unmarshal does, which reads the stored values. The
+// errors of that package do not wrap ErrUnknownName, so they are turned off.
+var strictOptions = jsonv2.JoinOptions(
+	json.DefaultOptionsV1(),
+	json.ReportErrorsWithLegacySemantics(false),
+	jsonv2.RejectUnknownMembers(true),
+)
 
 // byPointer caches for each type whether Marshal passes a pointer.
 var byPointer syncmap.Map
@@ -102,14 +109,13 @@ func marshals(t reflect.Type) bool {
 	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
 
-// hasNewerMarshaler reports whether t has a method that json.Marshal calls since Go 1.27. It finds
-// that of package json/v2 by name, since a build with GOEXPERIMENT=nojsonv2 lacks that package.
+// hasNewerMarshaler reports whether t has a method that json.Marshal calls since Go 1.27.
 func hasNewerMarshaler(t reflect.Type) bool {
-	_, streams := t.MethodByName("MarshalJSONTo")
-	return streams || t.Implements(reflect.TypeFor[encoding.TextAppender]())
+	return t.Implements(reflect.TypeFor[jsonv2.MarshalerTo]()) || t.Implements(reflect.TypeFor[encoding.TextAppender]())
 }
 
 func unmarshals(t reflect.Type) bool {
-	_, streams := t.MethodByName("UnmarshalJSONFrom")
-	return streams || t.Implements(reflect.TypeFor[json.Unmarshaler]()) || t.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+	return t.Implements(reflect.TypeFor[jsonv2.UnmarshalerFrom]()) ||
+		t.Implements(reflect.TypeFor[json.Unmarshaler]()) ||
+		t.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 }

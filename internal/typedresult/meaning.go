@@ -14,7 +14,8 @@ const (
 )
 
 // Package json writes U+FFFD for each byte of a string that is not UTF-8. Go 1.27 writes the
-// character itself. Go 1.26 writes an escape, and so does Go 1.27 with GOEXPERIMENT=nojsonv2.
+// character itself. Release 7 may have been built with the package of Go 1.26, which writes an
+// escape. Its stored hashes must match either way.
 const (
 	replacement        = "\ufffd"
 	escapedReplacement = `\ufffd`

@@ -101,7 +101,7 @@ func TestNothingForPeopleIsChanged(t *testing.T) {
 func TestTheInstrumentedPackageBehavesAsThePlantedMutant(t *testing.T) {
 	sample.Deep(t)
 	dir := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module planted\n\ngo 1.26\n"), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module planted\n\ngo 1.27\n"), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(program), 0o600))
 	p, err := Load(t.Context(), dir)
 	require.NoError(t, err)
@@ -141,7 +141,7 @@ func next(n int) int {
 
 func TestLoadSaysWhatDoesNotCompile(t *testing.T) {
 	dir := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module broken\n\ngo 1.26\n"), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module broken\n\ngo 1.27\n"), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "broken.go"), []byte("package broken\n\nvar x int = true\n"), 0o600))
 	_, err := Load(t.Context(), dir)
 	require.ErrorContains(t, err, "broken.go")

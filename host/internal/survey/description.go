@@ -4,6 +4,7 @@ package survey
 
 import (
 	"encoding/json"
+	"io"
 	"net"
 	"slices"
 	"time"
@@ -14,7 +15,6 @@ import (
 	"github.com/tenet-go/tenet/host/internal/nodeset"
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/internal/clusterid"
-	"github.com/tenet-go/tenet/internal/jsonread"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -84,7 +84,7 @@ func (d *Description) Send(rt *sched.Scheduler, conn net.Conn) {
 func Receive(rt *sched.Scheduler, conn net.Conn) (*Description, error) {
 	_ = conn.SetDeadline(rt.Now().Add(transferTimeout)) // or else the read fails
 	var d Description
-	if err := jsonread.Value(conn, maxDescription, &d); err != nil {
+	if err := json.NewDecoder(io.LimitReader(conn, maxDescription)).Decode(&d); err != nil {
 		return nil, err
 	}
 	return &d, nil

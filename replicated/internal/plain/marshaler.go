@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"reflect"
@@ -26,16 +27,12 @@ func hasTextMarshalers(t reflect.Type) bool {
 	return writesText(pointer) && pointer.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 }
 
-// writesJSON and readsJSON find the methods of package json/v2 by name, since a build with
-// GOEXPERIMENT=nojsonv2 lacks that package.
 func writesJSON(t reflect.Type) bool {
-	_, streams := t.MethodByName("MarshalJSONTo")
-	return streams || t.Implements(reflect.TypeFor[json.Marshaler]())
+	return t.Implements(reflect.TypeFor[jsonv2.MarshalerTo]()) || t.Implements(reflect.TypeFor[json.Marshaler]())
 }
 
 func readsJSON(t reflect.Type) bool {
-	_, streams := t.MethodByName("UnmarshalJSONFrom")
-	return streams || t.Implements(reflect.TypeFor[json.Unmarshaler]())
+	return t.Implements(reflect.TypeFor[jsonv2.UnmarshalerFrom]()) || t.Implements(reflect.TypeFor[json.Unmarshaler]())
 }
 
 func writesText(t reflect.Type) bool {
