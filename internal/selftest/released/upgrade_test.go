@@ -36,7 +36,6 @@ type upgradeCase struct {
 	run    func(t *testing.T, old, current program)
 }
 
-// The slowest cases come first, so that the others can run beside them.
 var upgradeCases = []upgradeCase{
 	{"cluster", allServices, rolling{
 		command: "cluster --replication-factor 3", nodes: 4, log: true, remote: true, claims: true,
