@@ -8,7 +8,6 @@ import (
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/metafile"
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -86,9 +85,6 @@ var ErrTwoClusters = clusterid.ErrTwoClusters
 // ErrRejected means that the node refuses to run, because its peers reject its
 // settings, or its data directory as empty, foreign, a clone or an old copy.
 var ErrRejected = clusterid.ErrRejected
-
-// NewOrigin returns a new random value for Identity.Origin.
-func NewOrigin() string { return sched.Of().Text() }
 
 // ReadIdentity reads the identity of a data directory. It fails with
 // fs.ErrNotExist if there is none.

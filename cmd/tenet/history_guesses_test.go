@@ -112,6 +112,7 @@ func TestInitialValueRuleOfLongStreams(t *testing.T) {
 		{"a late zero", get("x", "0") + busy + get("y", "0"), follow, exitUndecided, []string{"too late"}},
 		{"a late empty text, in Porcupine's format", busy + get("y", `""`), follow, exitHolds, []string{`keys start as ""`}},
 		{"nil, in Porcupine's format", get("x", "nil") + busy + get("y", "nil"), follow, exitHolds, nil},
+		{"a stored nil, in Porcupine's format", put("x", `"a"`) + put("x", "nil") + get("x", "nil") + get("y", `""`), "-m kv", exitHolds, []string{`keys start as ""`}},
 		{"a late counter", adds + inJSON("read", "null", "6100"), "-m counter --follow", exitUndecided, []string{"too late"}},
 		{"a late old element", adds + inJSON("contains", "2", "true"), "-m set --follow", exitUndecided, []string{"too late"}},
 		{"a late lost element", call("add", "s", "2", "2") + strings.Repeat(call("add", "s", "1", "1"), 5100) + call("contains", "s", "2", "false"),

@@ -120,15 +120,13 @@ func checkOneCluster(answers []nodeStatus) error {
 		for _, b := range answers[:i] {
 			s, t := b.Status, a.Status
 			both := fmt.Sprintf("node %d at %s and node %d at %s", s.ID, b.Address, t.ID, a.Address)
-			known := s.FirstNodes != nil && t.FirstNodes != nil // release 2 does not report them
 			switch {
-			case known && !slices.Equal(s.FirstNodes, t.FirstNodes):
+			case !slices.Equal(s.FirstNodes, t.FirstNodes):
 				return fmt.Errorf("%s belong to two clusters, with the initial members %v and %v: stop the wrong one", both, s.FirstNodes, t.FirstNodes)
-			case known && s.Origin != t.Origin:
+			case s.Origin != t.Origin:
 				return fmt.Errorf("%s belong to two clusters, created from different backups or recoveries: stop the wrong one", both)
 			case s.Role != "leader" || t.Role != "leader":
-			case s.ID == t.ID && ownAddress(s) != ownAddress(t), // one node may be listed twice
-				s.ID != t.ID && !known && (len(s.Members) == 1 || len(t.Members) == 1): // nobody deposes a single node
+			case s.ID == t.ID && ownAddress(s) != ownAddress(t): // one node may be listed twice
 				return fmt.Errorf("%s are leaders of two different clusters: stop the wrong one", both)
 			}
 		}

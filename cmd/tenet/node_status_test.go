@@ -24,10 +24,9 @@ func TestCheckOneCluster(t *testing.T) {
 		{nil, ""},
 		{&leader, ""},
 		{&replicated.Status{ID: 2, FirstNodes: all}, ""},
-		{&replicated.Status{ID: 2}, ""},
 		{&replicated.Status{ID: 2, Role: "leader", Term: 1, FirstNodes: all}, ""}, // node 1 was deposed
-		{&replicated.Status{ID: 2, Role: "leader"}, ""},                           // ballots of Multi-Paxos may share a term
-		{&replicated.Status{ID: 2, Role: "leader", Members: []replicated.MemberStatus{{ID: 2}}}, "are leaders of two"},
+		{&replicated.Status{ID: 2, Role: "leader", FirstNodes: all}, ""},          // ballots of Multi-Paxos may share a term
+		{&replicated.Status{ID: 2, Role: "leader", FirstNodes: all[1:2], Members: []replicated.MemberStatus{{ID: 2}}}, "initial members [1 2 3] and [2]"},
 		{&replicated.Status{ID: 1, Role: "leader", FirstNodes: all, Members: []replicated.MemberStatus{{ID: 1, Address: "b:1"}}}, "are leaders of two"},
 		{&replicated.Status{ID: 2, FirstNodes: all[1:]}, "initial members [1 2 3] and [2 3]"},
 		{&replicated.Status{ID: 2, FirstNodes: all, Origin: "A"}, "different backups"},

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/check/protocols/logmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -90,12 +89,6 @@ func SnapshotAt(id machine.NodeID, index raft.Index, term raft.Term, base raft.I
 // snapshot describes the snapshot that the application at a node takes.
 func snapshot(id machine.NodeID, index raft.Index, term raft.Term) raft.SnapshotMeta {
 	return raft.SnapshotMeta{Index: index, Term: term, Size: SnapshotBytes, Handle: uint64(id)}
-}
-
-// CommandEntry returns an entry for Config.Disks and Config.Committed, with the
-// data of a command.
-func CommandEntry(term raft.Term, command int) raft.Entry {
-	return raft.Entry{Term: term, Data: logmodel.Data(command)}
 }
 
 // NoOpEntry returns an entry for Config.Disks and Config.Committed: the first
