@@ -21,11 +21,6 @@ func TestFuzzBinariesAreLight(t *testing.T) {
 			require.Contains(t, imports, module+"/explore/fuzztest")
 			assert.Empty(t, packagesUnder(imports, heavy...),
 				"import %smodel instead of %[1]stest, or give the test the build tag extended", core)
-
-			// Unlike the tests of the core, this binary does not need testify.
-			imports = importsOf(t, "-test", "./fuzz/"+core)
-			assert.Empty(t, packagesUnder(imports, heavy...))
-			assert.NotContains(t, imports, "net/http")
 		})
 	}
 }

@@ -3,6 +3,7 @@
 package userdocs
 
 import (
+	"errors"
 	"go/ast"
 	"go/build"
 	"go/parser"
@@ -152,7 +153,8 @@ func (c *typeChecker) check(importPath string, files sources) (_ *types.Package,
 		syntax = append(syntax, parsed)
 	}
 	config := types.Config{Importer: c, Error: func(err error) {
-		at := positions.Position(err.(types.Error).Pos) //nolint:errorlint // Config.Error gets no other type
+		typeError, _ := errors.AsType[types.Error](err) // Config.Error gets no other type
+		at := positions.Position(typeError.Pos)
 		line := strings.Split(files[at.Filename], "\n")[at.Line-1]
 		if c.counts(at.Filename, line) {
 			faults = append(faults, err.Error())

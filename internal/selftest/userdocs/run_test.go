@@ -34,11 +34,15 @@ var readmeAddress = regexp.MustCompile(`localhost:\d+`)
 // withFreePorts replaces the ports of the README's program. The test of
 // examples/hello listens on those, and may run at the same time.
 func withFreePorts(t *testing.T, program string) string {
+	var listeners []net.Listener // all stay open until the end, so that their ports differ
 	for _, address := range readmeAddress.FindAllString(program, -1) {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		require.NoError(t, err)
-		defer l.Close() // only at the end, so that the ports differ
+		listeners = append(listeners, l)
 		program = strings.ReplaceAll(program, address, fmt.Sprint("localhost:", l.Addr().(*net.TCPAddr).Port))
+	}
+	for _, l := range listeners {
+		require.NoError(t, l.Close())
 	}
 	return program
 }
