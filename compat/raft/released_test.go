@@ -77,10 +77,12 @@ var releasedFixtures = map[string]func(*cluster) (state string){
 	},
 	// All logs end with the joint step of adding the fourth voter.
 	"changing": func(c *cluster) string {
+		joint, err := c.servers[0].store.LastIndex()
+		require.NoError(c, err)
 		c.start(c.servers...)
-		c.settle()
+		leader := c.settle()
+		require.True(c, leader.hasConfigurationAfter(joint), "the leader adds the last step")
 		c.requireVoters(c.servers...)
-		c.requireNoChangeInProgress()
 		return "before"
 	},
 	"restored": func(c *cluster) string {
@@ -113,12 +115,15 @@ var releasedFixtures = map[string]func(*cluster) (state string){
 	},
 }
 
-// requireNoChangeInProgress makes two changes, which would wait for an earlier one.
-func (c *cluster) requireNoChangeInProgress() {
-	leader := c.settle()
-	follower := without(c.servers, leader)[0]
-	c.must(leader.DemoteVoter(follower.ID, 0, 0))
-	c.must(leader.AddVoter(follower.ID, follower.Address, 0, 0))
+func (s *server) hasConfigurationAfter(index uint64) bool {
+	var log raft.Log
+	for s.store.GetLog(index+1, &log) == nil {
+		if log.Type == raft.LogConfiguration {
+			return true
+		}
+		index++
+	}
+	return false
 }
 
 func TestReleasedData(t *testing.T) {
