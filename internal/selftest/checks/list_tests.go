@@ -53,6 +53,8 @@ func repositoryChecks() []check {
 	return []check{
 		fullTest("manual/commands", "./internal/selftest/docs").
 			about("docs/...", "README.md", "cmd/tenet", "internal/selftest/docs").in(releaseTier),
+		fullTest("manual/last-release", "./internal/selftest/userdocs").
+			about("cmd/tenet", "internal/selftest/userdocs").in(releaseTier),
 		script("platform/typecheck", ".ci/cross", `[1-9]\d* packages type-check`).
 			about("./...").in(releaseTier),
 		script("install/pin", ".ci/tidy -release HEAD", "are the same at the pin").
