@@ -22,7 +22,7 @@ func module(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
 	for name, content := range map[string]string{
-		"go.mod":         "module example.org/calc\n\ngo 1.26\n",
+		"go.mod":         "module example.org/calc\n\ngo 1.27\n",
 		"calc/calc.go":   "package calc\n\nfunc Add(a, b int) int {\n\tif a < 0 {\n\t\treturn -1\n\t}\n\treturn a + b\n}\n",
 		"calc/other.go":  "package calc\n\nfunc One() int { return 1 }\n",
 		"calc/a_test.go": "package calc\n\nimport \"testing\"\n\nfunc TestAdd(t *testing.T) {\n\tif Add(2, 2) != 4 {\n\t\tt.Error(\"no sum\")\n\t}\n}\n\nfunc TestOne(t *testing.T) {\n\tif One() != 1 {\n\t\tpanic(\"one\")\n\t}\n}\n\nfunc TestNeedy(t *testing.T) { t.Skip(\"no tool\") }\n",
