@@ -63,7 +63,7 @@ func Evidence() *evidence.Protocol {
 		Processes: processes.Evidence,
 		Planted:   planted(),
 		Missing: map[int]string{
-			3: "models with reductions have none; the deep tier runs random schedules (TestRungs, FuzzBFTSchedules)",
+			3: "models with reductions have none; the long checks run random schedules (TestRungs, FuzzBFTSchedules)",
 		},
 	}
 }

@@ -109,7 +109,7 @@ func TestRecordedCommands(t *testing.T) {
 // as the code. The line "store" starts a kv/cluster of one node at $STORE,
 // "locks" a lock server at $LOCKS, and "coordinator" a coordinator at
 // $COORDINATOR, with the transaction $TXN in doubt. $TENET is the program, and
-// $STORED is storedFiles. A line that begins with "deep" runs only in the deep tier.
+// $STORED is storedFiles. A line that begins with "deep" runs only with TENET_FULL=1.
 type script struct {
 	node      *replicated.Node
 	variables map[string]string

@@ -21,7 +21,7 @@ var servers = flag.Bool("servers", false, "run the tests that need initdb, postg
 
 func needServers(t *testing.T) {
 	if !*servers {
-		t.Skip("install the servers and pass -servers, or run .ci/run servers")
+		t.Skip("install the servers and pass -servers, or use: go run ./internal/selftest/checks run servers/examples")
 	}
 	t.Parallel()
 }

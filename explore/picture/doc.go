@@ -55,7 +55,7 @@
 // Names and states are always shown as text, with control characters escaped, and
 // a content security policy lets a page load nothing. The server rejects requests
 // whose Host header is not localhost or a loopback address. Other sites can link
-// to it, but cannot load it in the background. The deep check browser/pictures
+// to it, but cannot load it in the background. The check servers/pictures
 // tests a page and the explorer in Chromium, with markup in names and states.
 //
 // [docs/check/pictures.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/pictures.md

@@ -175,8 +175,8 @@ func (r *revived) loseNothing() {
 	}
 }
 
-// The extended tier tries every 251st fault and a deleted snapshot, and the deep
-// tier all faults.
+// The extended tier tries every 251st fault and a deleted snapshot. With
+// TENET_FULL=1, it tries all faults.
 func TestScenarioH41_CorruptionOnOneNodeLosesNothing(t *testing.T) {
 	tried := 0
 	for _, l := range logs {

@@ -115,7 +115,7 @@ func TestSpecPaths(t *testing.T) {
 	}
 }
 
-// The bugs in testdata/bugs show the same for faults in the code, in the deep tier.
+// The bugs in testdata/bugs show the same for faults in the code, in the soak.
 func TestSpecRejectsAWrongStep(t *testing.T) {
 	driver := specDriver(t, specBounds{starts: 1, refutations: 0})
 	driver.Actions["Admit"] = func(s *specSystem, i int) error {

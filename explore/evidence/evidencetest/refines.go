@@ -113,7 +113,7 @@ func refines(t *testing.T, p *evidence.Protocol, m *evidence.Model) map[machine.
 		require.Equal(t, n > 0, refined.Hits[action] > 0, "the formulas have accepted %d steps of %s", n, action)
 	}
 	few := uint64(fewEdges)
-	if p.Specification.Large != nil { // only a protocol that has a deep tier leaves work to it
+	if p.Specification.Large != nil { // only a protocol that has large models leaves work to the long checks
 		few = sample.Of(few)
 	}
 	if refined.Edges <= few {

@@ -33,7 +33,7 @@ func Tuning(name, values string) Setting {
 }
 
 // Nodes is Choice for the size of the cluster. It adds the sizes up to 7 on request,
-// for the deep tier: the cost of a run grows with the square of its nodes.
+// for the long checks: the cost of a run grows with the square of its nodes.
 func Nodes(drawn string) Setting {
 	nodes := Choice("nodes", drawn)
 	for _, size := range strings.Fields("1 2 3 4 5 6 7") {

@@ -31,7 +31,7 @@ var (
 // runner makes one run.
 type runner func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) error
 
-// Simulated runs each scenario in the simulator. It runs in the deep tier.
+// Simulated runs each scenario in the simulator. It runs only with TENET_FULL=1.
 func Simulated(t *testing.T, s *sim.System) {
 	t.Helper()
 	if *runsFlag == 0 {
@@ -58,7 +58,7 @@ func InProcess(t *testing.T, d *service.Description) {
 	search(t, []string{"turmoil"}, inProcess(d))
 }
 
-// OnlyInProcess is InProcess, and in the deep tier it does what Simulated does.
+// OnlyInProcess is InProcess, and with TENET_FULL=1 it does what Simulated does.
 func OnlyInProcess(t *testing.T, d *service.Description) {
 	t.Helper()
 	if !sample.Full() && *runsFlag == 0 {

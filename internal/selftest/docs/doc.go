@@ -26,5 +26,5 @@
 //     docs/start/glossary.md replaces do not occur.
 //
 // The tenet commands and their flags, and the "sh run" blocks, are checked only
-// with TENET_FULL=1, as in .ci/run manual.
+// with TENET_FULL=1, as in the check manual/commands.
 package docs

@@ -1,6 +1,7 @@
 // Package kubetest checks the manifests in deploy/, which
 // docs/operate/kubernetes.md describes. It is for Tenet's own tests, and has no
-// other code. ".ci/run deploy" runs the tests for both programs, on Linux.
+// other code. The check deploy/kubernetes runs the tests for both programs, on
+// Linux.
 //
 // kube-apiserver 1.34.3 must accept every object, and a pod of each template,
 // with strict field validation and the restricted Pod Security Standard. Without

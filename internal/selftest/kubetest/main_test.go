@@ -36,7 +36,7 @@ var (
 
 func optIn(t *testing.T) {
 	if !*enabled {
-		t.Skip("run it with: .ci/run deploy")
+		t.Skip("run it with: go run ./internal/selftest/checks run deploy/kubernetes")
 	}
 	t.Parallel()
 }

@@ -138,7 +138,7 @@ func (w *world) checkHealth() {
 }
 
 // timersRunOut returns how long a cluster is left alone after a remedy. The
-// longest timer is ReplaceDead, and only the deep tier can afford to wait for it.
+// longest timer is ReplaceDead, and only a run with TENET_FULL=1 waits for it.
 func timersRunOut() time.Duration {
 	if sample.Full() {
 		return 6 * time.Minute

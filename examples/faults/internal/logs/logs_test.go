@@ -39,7 +39,7 @@ const (
 
 func TestLogs(t *testing.T) {
 	if *tenet == "" {
-		t.Skip("install the servers and pass -tenet, or run .ci/run servers")
+		t.Skip("install the servers and pass -tenet, or use: go run ./internal/selftest/checks run servers/logs")
 	}
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("TENET_SEED"), "1"), 10, 64)
 	require.NoError(t, err)

@@ -94,7 +94,7 @@ func openSQLite(t *testing.T, file string) *sqlStore {
 	stdout, err := shell.StdoutPipe()
 	require.NoError(t, err)
 	shell.Stderr = shell.Stdout
-	require.NoError(t, shell.Start(), ".ci/run servers installs the servers")
+	require.NoError(t, shell.Start(), "the check servers/logs installs the servers")
 	t.Cleanup(func() { require.NoError(t, errors.Join(stdin.Close(), shell.Wait())) })
 
 	const end = "end of rows"

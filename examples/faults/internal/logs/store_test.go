@@ -83,7 +83,7 @@ func launch(t *testing.T, address, line string) {
 	log, err := os.Create(filepath.Join(dir.Path, "log"))
 	require.NoError(t, err)
 	process, err := proctree.Start(proctree.Command{Args: strings.Fields(line), Dir: dir, Stdout: log, Stderr: log})
-	require.NoError(t, errors.Join(err, log.Close()), ".ci/run servers installs the servers")
+	require.NoError(t, errors.Join(err, log.Close()), "the check servers/logs installs the servers")
 	t.Cleanup(process.Kill)
 
 	await(t, line, func() bool {

@@ -38,8 +38,8 @@ func Run(ctx context.Context, t *testing.T, c faultrun.Config, o evidence.Option
 	return r
 }
 
-// Holds requires that the check passes with faults for d. It runs in the deep
-// tier only.
+// Holds requires that the check passes with faults for d. It runs only with
+// TENET_FULL=1.
 func Holds(t *testing.T, c faultrun.Config, d time.Duration) evidence.Rung {
 	t.Helper()
 	sample.Deep(t)

@@ -2,8 +2,8 @@
 // Tenet's own tests. The supervisor only starts and stops nodes, and changes their
 // disks and configuration. No operator changes the membership.
 //
-// The deep tier runs the system named with each of its four services; "--system
-// all" and tenet verify run neither it nor the system neighbors.
+// With TENET_FULL=1, a test runs the system named with each of its four services;
+// "--system all" and tenet verify run neither it nor the system neighbors.
 //
 // # Settings
 //

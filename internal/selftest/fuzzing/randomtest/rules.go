@@ -22,8 +22,8 @@ import (
 // compiled once.
 const inputsPerSystem = 2
 
-// Rules checks every step of that many random inputs against the proved rules. The
-// deep tier runs 20 times as many. It skips the systems that no rules cover.
+// Rules checks every step of that many random inputs against the proved rules. With
+// TENET_FULL=1, it runs 20 times as many. It skips the systems that no rules cover.
 func Rules(t *testing.T, target fuzztest.Target, proved []evidence.Rules, inputs int) {
 	t.Helper()
 	if sample.Full() {
