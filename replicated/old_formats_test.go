@@ -17,24 +17,6 @@ var (
 	withGo127         = encodedAs("\"\ufffd \ufffd\"")
 )
 
-func TestAReplayAcceptsTheSpellingOfGo126(t *testing.T) {
-	withBuilds(t, 3, func(_ *testing.T, b *builds) {
-		for id := range b.founded {
-			b.start(id, &answeringQueue{answer: release6WithGo126})
-		}
-		b.offer(1, 5)
-		b.allAgree(5)
-		b.stopAll()
-
-		b.config.StrictReplay = true
-		for id := range b.founded {
-			b.start(id, &answeringQueue{answer: withGo127})
-		}
-		b.allServe(5)
-		b.allAgree(5)
-	})
-}
-
 // The databases keep the hashes of release 6, and a node that joins computes its own.
 func TestANewNodeIsComparedWithTheStoredHashesOfGo126(t *testing.T) {
 	for name, test := range map[string]struct {
@@ -86,23 +68,23 @@ func TestRunningNodesCompareAResultWithTwoSpellings(t *testing.T) {
 	})
 }
 
-// The loose hash of the first result shows that release 6 has not recorded the second.
-func TestAReplayComparesAResultWithTwoSpellingsAfterALooseHash(t *testing.T) {
-	withSecond := func(second answer) answer {
-		return func(command string, n int) string {
-			if n == 1 {
-				return rejecting(errBusy)(command, n)
-			}
-			return second(command, n)
-		}
-	}
-	withBuilds(t, 3, func(t *testing.T, b *builds) {
-		b.startAllAnswering(withSecond(acceptingJobs))
-		b.offer(1, 2)
-		b.allAgree(2)
-		b.stopAll()
+// The recorded hashes are exact ones, like those of release 6, but this release has written
+// them. Package released has the replay of those that release 6 has really written.
+func TestAReplayComparesAResultWithTwoSpellings(t *testing.T) {
+	for name, test := range map[string]struct{ first, replayed answer }{
+		"a rejection":  {acceptingJobs, rejectingJobs},
+		"a bad string": {encodedAs(`"name"`), withGo127},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withBuilds(t, 3, func(t *testing.T, b *builds) {
+				b.startAllAnswering(test.first)
+				b.offer(1, 2)
+				b.allAgree(2)
+				b.stopAll()
 
-		b.startAllAnswering(withSecond(rejectingJobs))
-		require.NotZero(t, b.serves(1, 2).ReplayDiffers)
-	})
+				b.startAllAnswering(test.replayed)
+				require.NotZero(t, b.serves(1, 2).ReplayDiffers)
+			})
+		})
+	}
 }

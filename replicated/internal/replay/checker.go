@@ -212,7 +212,7 @@ func (c *Checker) compare(r result, first uint64) error {
 	if !resulthash.HasResult(first) || r.Exact == 0 || r.matches(first) {
 		return nil
 	}
-	if r.index <= c.config.Journal.exactUntil && r.mayBeRespelled(first) {
+	if c.config.Journal.mayBeOfRelease6(r.index) && r.mayBeRespelled(first) {
 		return nil
 	}
 	// A copy of the leader's record shows only which commands were skipped.

@@ -29,6 +29,9 @@ import (
 //	6 bytes   the result in the loose hash of a command, or 0 if it is the contradicted one
 //	2 bytes   the position of that command in its frame
 //
+// One further frame, the stamp, says which hashes an earlier release may have recorded:
+// see old_formats.go.
+//
 // Writes are not synced at once, so a crash can tear the end. Reading stops at the first
 // invalid frame, and the next write overwrites it.
 const (
@@ -56,6 +59,10 @@ type file struct {
 	hasLoose atomic.Bool
 	// named means that the name of the file is durable. A sync may run beside an append.
 	named atomic.Bool
+	// exactUntil is the last index that release 6 may have recorded. Only load sets it.
+	exactUntil uint64
+	// stamped means that the valid frames include the stamp.
+	stamped bool
 }
 
 func newFile(dir disk.Folder, owner []byte) *file {
@@ -82,9 +89,15 @@ func (f *file) load(r *record) (invalid int64, err error) {
 	for {
 		frame, err := f.readFrame(in, size-f.size)
 		if frame == nil {
+			if !f.stamped {
+				f.exactUntil = r.exactUntil()
+			}
 			return size - f.size, err
 		}
 		f.size += int64(len(frame))
+		if f.loadStamp(frame) {
+			continue
+		}
 		if len(frame) == remarkSize {
 			f.loadRemark(r, begin, binary.BigEndian.Uint64(frame))
 			continue
@@ -189,17 +202,22 @@ func (f *file) append(frames []byte) error {
 	out, err := f.dir.Open(datadir.ResultsFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		f.size = 0
+		f.stamped = false
 		f.named.Store(false)
 		out, err = f.dir.Create(datadir.ResultsFile)
 	}
 	if err != nil {
 		return err
 	}
+	if !f.stamped {
+		frames = append(f.stamp(), frames...)
+	}
 	_, err = out.WriteAt(frames, f.size)
 	if err := errors.Join(err, out.Close()); err != nil {
 		return err
 	}
 	f.size += int64(len(frames))
+	f.stamped = true
 	return nil
 }
 
@@ -212,6 +230,7 @@ func (f *file) replace(frames []byte) error {
 	if err != nil {
 		return err
 	}
+	frames = append(f.stamp(), frames...)
 	_, err = out.WriteAt(frames, 0)
 	if err == nil {
 		err = out.Sync() // before it has its name
@@ -224,6 +243,7 @@ func (f *file) replace(frames []byte) error {
 		return err
 	}
 	f.size = int64(len(frames))
+	f.stamped = true
 	f.named.Store(false)
 	return f.syncName()
 }

@@ -37,8 +37,6 @@ type Journal struct {
 	// urgent makes Run sync at once, and send the result to synced. That happens only once.
 	urgent chan struct{}
 	synced chan error
-	// exactUntil is the last index that release 6 may have recorded. It is set at the start.
-	exactUntil uint64
 
 	mu     sync.Mutex
 	record record
@@ -87,7 +85,6 @@ func OpenJournal(rt *sched.Scheduler, c JournalConfig) (*Journal, error) {
 			datadir.ResultsFile, c.GroupID, err)
 	}
 	j.written = j.record.last()
-	j.exactUntil = j.record.exactUntil()
 	if invalid > 0 {
 		c.Logger.Info("the record of results has a torn or corrupt end, so later results are not compared",
 			"group", c.GroupID, "index", j.written, "bytes", invalid)

@@ -120,7 +120,8 @@ func TestAContradictionSurvivesAPowerLoss(t *testing.T) {
 
 func TestCorruptionEndsTheRecord(t *testing.T) {
 	const frameSize = headerSize + hashSize + checksumSize
-	for offset := range int64(3 * frameSize) {
+	// The stamp comes first, and is as long as a frame with one hash.
+	for offset := range int64(4 * frameSize) {
 		d := disktest.New(1)
 		j := openOn(t, d, JournalConfig{})
 		for index := range uint64(3) {
@@ -129,7 +130,8 @@ func TestCorruptionEndsTheRecord(t *testing.T) {
 		}
 		j.sync()
 		d.Damage(datadir.ResultsFile, offset)
-		require.EqualValues(t, offset/frameSize, openOn(t, d, JournalConfig{}).record.last(), "byte %d", offset)
+		intact := max(offset/frameSize-1, 0)
+		require.EqualValues(t, intact, openOn(t, d, JournalConfig{}).record.last(), "byte %d", offset)
 	}
 }
 

@@ -1,13 +1,45 @@
 package replay
 
 import (
+	"encoding/binary"
+	"hash/crc32"
+	"math"
 	"slices"
 
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 )
 
-// exactUntil returns the index that precedes the first loose hash, or else the last one.
-// Release 6 has no loose hashes, so it has recorded none of the later results.
+// A hash does not show which release has recorded it: a result such as a number has only
+// an exact hash in every release. So the first write to a file adds a stamp. That is a frame
+// with the index stampIndex, and with file.exactUntil in place of a hash. Release 7 takes
+// that for the hash of index 0, and ignores it.
+const stampIndex = math.MaxUint64
+
+// stamp returns that frame.
+func (f *file) stamp() []byte {
+	b := binary.BigEndian.AppendUint64(nil, stampIndex)
+	b = binary.BigEndian.AppendUint32(b, 1)
+	b = binary.BigEndian.AppendUint64(b, f.exactUntil)
+	return binary.BigEndian.AppendUint32(b, crc32.Update(f.seed, castagnoli, b))
+}
+
+// loadStamp reads a valid frame if it is the stamp, and reports whether it is.
+func (f *file) loadStamp(frame []byte) bool {
+	// A remark has other numbers in place of the index, and no hash.
+	if len(frame) == remarkSize || binary.BigEndian.Uint64(frame) != stampIndex {
+		return false
+	}
+	f.exactUntil = binary.BigEndian.Uint64(frame[headerSize:])
+	f.stamped = true
+	return true
+}
+
+// mayBeOfRelease6 reports whether release 6 may have recorded the hash of an index.
+func (j *Journal) mayBeOfRelease6(index uint64) bool { return index <= j.file.exactUntil }
+
+// exactUntil is for a record without a stamp. It returns the index that precedes the first
+// loose hash, or else the last one. Release 6 has no loose hashes, so it has recorded none of
+// the later results.
 func (r *record) exactUntil() uint64 {
 	position := slices.IndexFunc(r.hashes, resulthash.IsLoose)
 	if position < 0 {
