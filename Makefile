@@ -36,8 +36,8 @@ release-check: ## run all that the README claims, and write a report: about two 
 soak: ## run the other checks in a random order: make soak BUDGET=8h
 	$(CHECKS) soak -budget $(or $(BUDGET),8h)
 
-proofs: ## prove the rules and the Go code: make proofs OF=raft
-	$(CHECKS) run '^proof/.*$(if $(OF),/$(OF)(/|$$))'
+proofs: ## prove all rules, and the Go code of all cores or of one: make proofs OF=raft
+	$(CHECKS) run '^proof/$(if $(OF),(rules$$|.*/$(OF)(/|$$)))'
 
 tlc: ## compare the Go engine with TLC on every model: hours
 	$(CHECKS) run '^(tlc|engine)/'

@@ -100,7 +100,7 @@ func TestNothingIsLeftOutOfTheList(t *testing.T) {
 			takesOver := func(m evidence.Model) bool { return m.Name == name && m.Quick && !m.Deep }
 			assert.True(t, slices.ContainsFunc(p.Models, takesOver), "tenet verify does not take over %s of %s", name, p.Name)
 		}
-		lists(names(all), "mutants/" + p.Name, "full/" + path.Join(p.Folder(), p.Name+"test"))
+		lists(names(all), "mutants/"+p.Name, "full/"+path.Join(p.Folder(), p.Name+"test"))
 	}
 
 	configs, err := fs.Glob(checkout, "spec/*/*.cfg")
@@ -117,7 +117,7 @@ func TestNothingIsLeftOutOfTheList(t *testing.T) {
 	for _, core := range proof.Proved {
 		lists(release, "proof/code/"+core)
 	}
-	lists(release, "module/kv/server", "race/kv/server", "race/replicated", "full/host/wal", "extended/kv/server/cmd/tenet-kv")
+	lists(release, "module/kv/server", "race/kv/server", "race/replicated", "full/"+releasedDir, "full/host/wal", "extended/kv/server/cmd/tenet-kv")
 	lists(names(all), "fuzz/kv/server/FuzzParsePermissions", "race/tla/value", "bench/host", "mutants/tlc/wal")
 }
 
@@ -184,17 +184,18 @@ func TestAReleaseFuzzesWhatTheREADMENames(t *testing.T) {
 func TestBadCommandLines(t *testing.T) {
 	t.Chdir(root)
 	for line, complaint := range map[string]string{
-		"":                 "no subcommand",
-		"deep":             `unknown subcommand "deep"`,
-		"run":              "run needs a regular expression",
-		"run (":            "missing closing )",
-		"run ^misspelled":  `no check matches "^misspelled"`,
-		"run ^race/ -full": "after all flags",
-		"run -jobs 0 .":    "expected 1 or more",
-		"soak -budget 0":   "expected a time",
-		"soak ^readme/":    "matches only checks of a release",
-		"release ^race/":   "release takes only flags",
-		"nearest":          "needs -changed",
+		"":                               "no subcommand",
+		"deep":                           `unknown subcommand "deep"`,
+		"run":                            "run needs a regular expression",
+		"run (":                          "missing closing )",
+		"run ^misspelled":                `no check matches "^misspelled"`,
+		"run ^race/ -full":               "after all flags",
+		"run -jobs 0 .":                  "expected 1 or more",
+		"soak -budget 0":                 "expected a time",
+		"soak ^readme/":                  "matches only checks of a release",
+		"soak -budget 1ns ^long/counter": "no check has got a verdict",
+		"release ^race/":                 "release takes only flags",
+		"nearest":                        "needs -changed",
 	} {
 		assert.ErrorContains(t, execute(t.Context(), io.Discard, strings.Fields(line)), complaint, line)
 	}

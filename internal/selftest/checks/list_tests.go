@@ -82,13 +82,15 @@ func (l list) extendedTests() (all []check) {
 	return allIn(releaseTier, all...)
 }
 
+// releasedDir has the tests of the releases' stored data, and of upgrades.
+const releasedDir = "internal/selftest/released"
+
 // upgrades runs the rolling upgrades from the last release.
 func upgrades() []check {
-	const dir = "internal/selftest/released"
-	command := "go test " + goTestFlags + " -v -timeout 30m ./" + dir + " -run TestRollingUpgrade -upgrade"
+	command := "go test " + goTestFlags + " -v -timeout 30m ./" + releasedDir + " -run TestRollingUpgrade -upgrade"
 	one := script("upgrade/rolling", command, `--- PASS: TestRollingUpgrade/`)
 	// These decide what a node stores, and what it sends to an older node.
-	one = one.about(dir, "internal/wire", "host/wal", "host/transport", "replicated/internal/frame", "replicated/internal/message")
+	one = one.about(releasedDir, "internal/wire", "host/wal", "host/transport", "replicated/internal/frame", "replicated/internal/message")
 	return allIn(releaseTier, one)
 }
 
@@ -133,7 +135,11 @@ func (l list) fullTests() (all []check) {
 			continue
 		}
 		testsServices := architecture.IsProduction(dir) || isUnder(dir, "internal/harness")
-		all = append(all, fullTest("full/"+dir, "./%s", dir).seeded(l.seed).in(releaseIf(testsServices)))
+		one := fullTest("full/"+dir, "./%s", dir).seeded(l.seed).in(releaseIf(testsServices))
+		if dir == releasedDir { // the extended tests skip some of the stored data
+			one = one.in(releaseTier).about(dir)
+		}
+		all = append(all, one)
 	}
 	return all
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -54,7 +55,8 @@ func runMatching(ctx context.Context, out io.Writer, o options) error {
 	if err := provideAll(ctx, out, chosen); err != nil {
 		return err
 	}
-	return runAndSummarize(ctx, out, o, chosen)
+	_, err = runAndSummarize(ctx, out, o, chosen)
+	return err
 }
 
 // soak runs the checks that the release check leaves out, until the budget ends.
@@ -74,7 +76,11 @@ func soak(ctx context.Context, out io.Writer, o options) error {
 	// Nothing records what has run, so a random order lets short soaks cover all.
 	order := rand.New(rand.NewPCG(o.seed, 0))
 	order.Shuffle(len(chosen), func(i, j int) { chosen[i], chosen[j] = chosen[j], chosen[i] })
-	return runAndSummarize(ctx, out, o, chosen)
+	passed, err := runAndSummarize(ctx, out, o, chosen)
+	if err == nil && passed == 0 {
+		return errors.New("no check has got a verdict: raise -budget, or provide what the checks need")
+	}
+	return err
 }
 
 // nearest runs the checks of the merge gate, those nearest to a change first,
@@ -98,14 +104,17 @@ func nearest(ctx context.Context, out io.Writer, o options) error {
 	chosen := keep(all, func(c check) bool { return c.near != nil })
 	files := strings.FieldsFunc(string(changed), func(r rune) bool { return r == '\n' })
 	graph.sortByDistance(chosen, files)
-	return runAndSummarize(ctx, out, o, chosen)
+	// Unlike a soak, this may pass nothing: the gate's other sections have their verdicts.
+	_, err = runAndSummarize(ctx, out, o, chosen)
+	return err
 }
 
-// runAndSummarize runs checks, and prints what has failed or has been left out.
-func runAndSummarize(ctx context.Context, out io.Writer, o options, checks []check) error {
+// runAndSummarize runs checks, and prints what has failed or has been left out. It
+// returns the number of checks that have passed.
+func runAndSummarize(ctx context.Context, out io.Writer, o options, checks []check) (passed int, err error) {
 	logs, err := os.MkdirTemp("", "tenet-checks")
 	if err != nil {
-		return err
+		return 0, err
 	}
 	// The runner keeps only the logs of failures, and then this removes nothing.
 	defer func() { _ = os.Remove(logs) }()
@@ -120,11 +129,8 @@ func runAndSummarize(ctx context.Context, out io.Writer, o options, checks []che
 
 	printLeftOut(out, leftOut)
 	failed := printVerdict(out, results, len(leftOut))
-	if err != nil {
-		return err
+	if err == nil && failed > 0 {
+		err = errFailed
 	}
-	if failed > 0 {
-		return errFailed
-	}
-	return nil
+	return len(results) - failed, err
 }
