@@ -56,7 +56,19 @@ var programsOf = map[string][]string{
 var errUnavailable = errors.New("it needs")
 
 // isData reports whether a need is public data.
-func isData(need string) bool { return strings.HasPrefix(need, "TENET_") }
+func isData(need string) bool {
+	return slices.Contains([]string{publicHistories, tlaExamples, sanyCorpus, endive}, need)
+}
+
+// environmentOf returns this process's environment, without the variables of the data
+// that a check does not need. Quick tests read the data too if they can, so that
+// readme/test would not be what a user runs.
+func environmentOf(c check) []string {
+	return slices.DeleteFunc(os.Environ(), func(entry string) bool {
+		variable, _, _ := strings.Cut(entry, "=")
+		return isData(variable) && !slices.Contains(c.needs, variable)
+	})
+}
 
 // provideAll installs what the checks need. It reports all that stays missing, so
 // that a long run fails before it begins.
@@ -153,7 +165,7 @@ func provideTLC(ctx context.Context, out io.Writer) error {
 }
 
 // provideData downloads public data, unless its variable names a directory already.
-// The checks inherit the variable.
+// It sets the variable, for environmentOf.
 func provideData(ctx context.Context, out io.Writer, variable string) error {
 	if os.Getenv(variable) != "" {
 		return nil

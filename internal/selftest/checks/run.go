@@ -200,7 +200,7 @@ func (r *runner) execute(ctx context.Context, c check) error {
 	defer func() { _ = log.Close() }() // only the command writes to it
 
 	command := exec.CommandContext(ctx, "bash", "-o", "pipefail", "-c", c.command)
-	command.Env = append(os.Environ(),
+	command.Env = append(environmentOf(c),
 		fmt.Sprint("TENET_SEED=", fixedSeed),
 		fmt.Sprint("RAPID_SEED=", fixedSeed),
 		"PATH="+r.scratch+string(os.PathListSeparator)+os.Getenv("PATH"),

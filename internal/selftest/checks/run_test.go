@@ -99,6 +99,17 @@ func TestAMissingNeedLeavesOutOnlyItsCheck(t *testing.T) {
 	require.ErrorIs(t, provideAll(t.Context(), &tr.printed, checks), errUnavailable)
 }
 
+func TestOnlyACheckThatNeedsDataSeesIt(t *testing.T) {
+	t.Setenv(endive, "fine")
+	const command = "echo $" + endive
+
+	tr := newTrial(t, options{jobs: 1})
+	_, err := tr.run(t.Context(), []check{saying("a/needy", command).needing(endive), saying("a/other", command)})
+	require.NoError(t, err)
+	require.Empty(t, tr.results["a/needy"].Failure)
+	require.NotEmpty(t, tr.results["a/other"].Failure)
+}
+
 func TestChecksShareTheMachineUnlessOneMustBeAlone(t *testing.T) {
 	dir := t.TempDir()
 	// Each of a pair waits for the other, so they pass only side by side.
