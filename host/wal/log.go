@@ -116,7 +116,9 @@ type Log struct {
 	// advanced and short trigger summaries. advanced means that the log has
 	// moved to another segment, and short that there is news of a shortage.
 	advanced, short bool
-	partBytes       int // the constant, except in tests
+	// overtaken triggers them too: the summary of a group that is overtaken has ended.
+	overtaken bool
+	partBytes int // the constant, except in tests
 
 	// Only the log's goroutine uses these.
 	end, synced position
@@ -144,6 +146,9 @@ type group struct {
 	// summarizedAt is Stats.Bytes when the last summary was begun, or 0 if none
 	// was since Open.
 	summarizedAt uint64
+	// overtaken means that the log has moved to another segment during a summary, when
+	// it could request none.
+	overtaken bool
 	// askedIn is the last segment in which an exhausted log has requested a summary.
 	askedIn uint32
 	// recovered locates the records, until the first Append.

@@ -58,3 +58,24 @@ func TestAReplacementIsEncodedAsItIsWritten(t *testing.T) {
 		n.has("a")
 	})
 }
+
+// The log may be idle afterwards, so it cannot wait for its next segment.
+func TestASlowSummaryIsFollowedByAnother(t *testing.T) {
+	scenario(t, func(n *node) {
+		n.append("a")
+		finish := n.log.BeginReplace(1)
+		for range 30 {
+			n.append(strings.Repeat("b", 1000))
+		}
+		require.Empty(t, n.asked, "a summary is in progress")
+
+		finish(texts("a"))
+		synctest.Wait()
+		require.Equal(t, []uint64{1}, n.asked, "the records since its beginning pin their segments")
+
+		n.log.BeginReplace(1)(texts("ab"))
+		synctest.Wait()
+		require.Equal(t, []uint64{1}, n.asked, "a prompt summary is the last")
+		require.LessOrEqual(t, n.log.Stats().Segments, 2)
+	})
+}

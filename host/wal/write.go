@@ -281,16 +281,17 @@ func (l *Log) advance(s *segment) (*segment, error) {
 	return next, l.writeMark(next, l.progress())
 }
 
-// summarize requests summaries after the log has moved to another segment. It
-// picks the groups whose records start so far back that the log is more than
-// twice the size of all summaries. So a summary follows at least as many bytes
-// of records, and the amortized cost per record is constant. On a full disk it
-// picks the groups that pin the oldest segment, which can then be recycled. It
-// picks each once in a segment, because a summary that did not fit will not fit later,
-// unless the state shrinks: see Reclaimable.
+// summarize requests summaries after the log has moved to another segment. For a
+// group whose summary is in progress then, it does so when that has ended. It picks
+// the groups whose records start so far back that the log is more than twice the
+// size of all summaries. So a summary follows at least as many bytes of records,
+// and the amortized cost per record is constant. On a full disk it picks the groups
+// that pin the oldest segment, which can then be recycled. It picks each once in a
+// segment, because a summary that did not fit will not fit later, unless the state
+// shrinks: see Reclaimable.
 func (l *Log) summarize() {
 	l.mu.Lock()
-	if !l.advanced && !l.short {
+	if !l.advanced && !l.short && !l.overtaken {
 		l.mu.Unlock()
 		return
 	}
@@ -300,6 +301,7 @@ func (l *Log) summarize() {
 	}
 	advanced := l.advanced
 	l.advanced, l.short = false, false
+	l.overtaken = false
 	var asked []uint64
 	last := l.segments[len(l.segments)-1]
 	keep := fewSegments + l.summarySegments()
@@ -307,10 +309,12 @@ func (l *Log) summarize() {
 	// alone, a summary could then cause the next one.
 	least := leastSpacing * uint64(l.summaryBytes())
 	for _, g := range l.groups {
+		moved := advanced || g.overtaken
+		g.overtaken = moved && g.pending > 0
 		if g.home == nil || g.pending > 0 {
 			continue
 		}
-		if !advanced && (!short || g.askedIn == last.number) {
+		if !moved && (!short || g.askedIn == last.number) {
 			continue
 		}
 		recent := g.summarizedAt > 0 && l.stats.Bytes-g.summarizedAt < least
@@ -353,6 +357,7 @@ func (l *Log) finish(f *frame) {
 		}
 	}
 	for _, e := range f.ends {
+		l.overtaken = l.overtaken || e.group.overtaken
 		e.group.pending--
 		e.group.summary = e.size
 		l.settle(e.group, e.home)

@@ -91,8 +91,10 @@ func (s *Summarizer) Summarize() {
 	}
 	s.fold.lend()
 	s.workers.Go(s.rt, func() {
-		finish(encode(storage.Records()))
+		records := encode(storage.Records())
+		// The end of this summary may cause a request for the next, which needs the storage.
 		s.fold.giveBack()
+		finish(records)
 	})
 }
 
