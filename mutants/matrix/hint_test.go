@@ -26,7 +26,8 @@ func TestAHintSavesTheBaselineOnlyIfItIsRight(t *testing.T) {
 		require.Equal(t, hint == right, report.Baseline == nil, hint)
 		catch := report.Rows[0].Results[1]
 		require.Equal(t, Caught, catch.Outcome, hint)
-		require.Equal(t, right, Hint{Package: catch.Package, Test: catch.Test})
+		require.Equal(t, right.Package, catch.Package)
+		require.Equal(t, right.Test, catch.Test)
 	}
 }
 

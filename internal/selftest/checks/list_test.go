@@ -63,10 +63,10 @@ func TestChecksAreWellFormed(t *testing.T) {
 		assert.Regexp(t, `^[a-z]+/\S+$`, c.name)
 		assert.Contains(t, []tier{releaseTier, soakTier}, c.tier, c.name)
 		assert.NotContains(t, c.command, "%!", c.name)
-		assert.NotRegexp(t, regexp.MustCompile(c.expect), "", "%s passes without any output", c.name)
+		assert.NotRegexp(t, c.expect, "", "%s passes without any output", c.name)
 		for _, near := range c.near {
 			_, err := fs.Stat(checkout, strings.TrimSuffix(near, "/..."))
-			assert.NoError(t, err, c.name)
+			require.NoError(t, err, c.name)
 		}
 	}
 	require.Equal(t, names(all), names(ourChecks(t, list{seed: 1, full: true})))
@@ -134,7 +134,8 @@ func TestTheSeedChoosesTheRandomChecksAndTheSample(t *testing.T) {
 		assert.NotEqual(t, commands(1, k), commands(2, k), k)
 	}
 	// The printed command of a failure relies on this.
-	assert.Equal(t, commands(1, "sample"), commands(1, "sample"))
+	first := commands(1, "sample")
+	assert.Equal(t, first, commands(1, "sample"))
 }
 
 // namedChecks returns the checks that a section of the evidence page names, as

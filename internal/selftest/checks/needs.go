@@ -98,7 +98,7 @@ func provide(ctx context.Context, out io.Writer, need string) error {
 		}
 		return nil
 	case need == committed:
-		_, err := cleanCommit(ctx, ".")
+		_, err := cleanCommit(ctx)
 		if err != nil {
 			return fmt.Errorf("%w a commit: %w", errUnavailable, err)
 		}

@@ -36,7 +36,7 @@ type journal struct {
 
 // releaseCheck runs all that the README claims on HEAD, and writes a report.
 func releaseCheck(ctx context.Context, out io.Writer, o options) error {
-	commit, err := cleanCommit(ctx, ".")
+	commit, err := cleanCommit(ctx)
 	if err != nil {
 		return fmt.Errorf("a report is about one commit, but %w", err)
 	}
@@ -161,15 +161,15 @@ func (j *journal) save() error {
 }
 
 // cleanCommit returns HEAD, or an error if the checkout differs from it.
-func cleanCommit(ctx context.Context, root string) (string, error) {
-	changes, err := output(ctx, "git", "-C", root, "--no-optional-locks", "status", "--porcelain")
+func cleanCommit(ctx context.Context) (string, error) {
+	changes, err := output(ctx, "git", "--no-optional-locks", "status", "--porcelain")
 	if err != nil {
 		return "", err
 	}
 	if changes != "" {
 		return "", fmt.Errorf("the checkout has changes: commit or remove them\n%s", shortened(changes))
 	}
-	return output(ctx, "git", "-C", root, "rev-parse", "HEAD")
+	return output(ctx, "git", "rev-parse", "HEAD")
 }
 
 // requireCommit returns an error if a tracked file differs from a commit. New files

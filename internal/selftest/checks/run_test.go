@@ -213,12 +213,12 @@ func TestAnEditIsNoticed(t *testing.T) {
 	}
 	git("init")
 	require.NoError(t, os.WriteFile("file", nil, 0o600))
-	_, err := cleanCommit(t.Context(), ".")
+	_, err := cleanCommit(t.Context())
 	require.ErrorContains(t, err, "?? file")
 
 	git("add", "file")
 	git("commit", "--no-gpg-sign", "-m", "first")
-	commit, err := cleanCommit(t.Context(), ".")
+	commit, err := cleanCommit(t.Context())
 	require.NoError(t, err)
 	require.NoError(t, requireCommit(t.Context(), commit))
 

@@ -49,9 +49,9 @@ var (
 	testFunction    = regexp.MustCompile(`\nfunc ((?:Test|Fuzz)\w*)\(\w+ \*testing\.[TF]\)|\nfunc (Example\w*)\(\)`)
 	buildConstraint = regexp.MustCompile(`(?m)^//go:build .*`)
 	// samplingImport matches the import of a package that reads TENET_FULL.
-	samplingImport = regexp.MustCompile(`\t"` + modulePath + `/(internal/sample|explore/evidence/evidencetest|` +
+	samplingImport = regexp.MustCompile(`\t"` + regexp.QuoteMeta(modulePath) + `/(internal/sample|explore/evidence/evidencetest|` +
 		`internal/harness/faultrun/faultruntest|internal/harness/servicetest)"\r?\n`)
-	historiesImport = regexp.MustCompile(`\t"` + modulePath + `/internal/selftest/histories"\r?\n`)
+	historiesImport = regexp.MustCompile(`\t"` + regexp.QuoteMeta(modulePath) + `/internal/selftest/histories"\r?\n`)
 	// racedPackage matches a line of .ci/race-packages that is no comment.
 	racedPackage = regexp.MustCompile(`(?m)^[^#\s]\S*`)
 )

@@ -165,7 +165,7 @@ func (c *clipperCluster) newApp(id machine.NodeID) (rsm.StateMachine, *journal) 
 
 func (c *clipperCluster) stop() {
 	for _, n := range c.nodes {
-		assert.NoError(c, n.Close(c.ctx())) //nolint:testifylint // the other nodes must stop too
+		assert.NoError(c, n.Close(c.ctx())) // the other nodes must stop too
 	}
 	c.nodes = nil
 	c.journals = nil

@@ -66,7 +66,7 @@ func (e excerpt) isIn(fileTokens string) bool {
 var (
 	packageClause  = regexp.MustCompile(`(?m)^package (\w+)`)
 	exampleFile    = regexp.MustCompile(`^examples/|(^|/)example\w*_test\.go$`)
-	internalImport = regexp.MustCompile(`"` + modulePath + `/([\w/]+/)?internal[/"]`)
+	internalImport = regexp.MustCompile(`"` + regexp.QuoteMeta(modulePath) + `/([\w/]+/)?internal[/"]`)
 )
 
 // builds reports whether a file's name and constraints select it on this system.
