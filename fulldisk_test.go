@@ -73,6 +73,9 @@ func writeUntilRefused(t *testing.T, write func(i int) error) int {
 			require.ErrorIs(t, err, tenet.ErrNotApplied)
 			return i
 		}
+		// A write waits only for a quorum. A replica that lagged by a hundred writes would
+		// store them in one frame, which exceeds these small segments, and so would pause.
+		synctest.Wait()
 	}
 	t.Fatal("no write was refused")
 	return 0
