@@ -32,6 +32,7 @@ func (n *Node) newClock() *logclock.Clock {
 		Own:     n.wallClock,
 		Ask:     func(id machine.NodeID) { n.notify(id, message.ClockQuery{}) },
 		Retry:   n.config.ElectionTimeout / clockRetries,
+		Timeout: n.config.ElectionTimeout,
 		MaxAge:  clockTimeouts * n.config.ElectionTimeout,
 		Stopped: n.group.Stopped(),
 	})

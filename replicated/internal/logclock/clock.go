@@ -8,9 +8,11 @@
 package logclock
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"maps"
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -37,6 +39,9 @@ type Config struct {
 	Ask func(machine.NodeID)
 	// Retry is how soon Ask is repeated while too few voters have responded.
 	Retry time.Duration
+	// Timeout is for how long a voter's first reading is awaited, if the known clocks
+	// disagree. A leader that is awake asks at least that often.
+	Timeout time.Duration
 	// MaxAge is for how long a reading counts. With each second, it says more about this
 	// node's clock and less about the other's, so it must not pass for a second opinion.
 	MaxAge  time.Duration
@@ -54,6 +59,9 @@ type Clock struct {
 	// readings has the latest of each other voter.
 	readings map[machine.NodeID]reading
 	pace     pace
+	// firstAsked and lastAsked are the ends of the latest series of requests.
+	firstAsked time.Time
+	lastAsked  time.Time
 }
 
 // New returns a Clock without readings.
@@ -107,19 +115,36 @@ func (c *Clock) ask(v *view.View) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	now := c.rt.Now()
+	if !c.isAsking(now) {
+		c.firstAsked = now
+	}
+	c.lastAsked = now
 	maps.DeleteFunc(c.readings, func(id machine.NodeID, _ reading) bool {
 		_, isMember := replog.Find(v.Members, id)
 		return !isMember
 	})
 }
 
+// isAsking is false for a node that has not led lately, or whose group has been quiet.
+// mu is held.
+func (c *Clock) isAsking(now time.Time) bool { return now.Sub(c.lastAsked) <= 2*c.config.Timeout }
+
 // Now returns the time for new entries, or 0 if too few clocks are known.
 func (c *Clock) Now() uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := c.rt.Now()
-	majority := c.majority(c.config.View(), now)
+	v := c.config.View()
+	majority := c.majority(v, now)
 	if majority == 0 {
+		return 0
+	}
+
+	// The first clocks to be known may include one that is far behind. Then the others
+	// decide, unless their voters are down.
+	hasWaited := c.isAsking(now) && now.Sub(c.firstAsked) >= c.config.Timeout
+	if !hasWaited && c.latestPossible(v, now) > majority+maxPause {
 		return 0
 	}
 	return c.pace.next(majority, c.Observed(), now)
@@ -127,10 +152,20 @@ func (c *Clock) Now() uint64 {
 
 // majority returns the time that a majority of the voters has reached. mu is held.
 func (c *Clock) majority(v *view.View, now time.Time) uint64 {
+	return c.majorityAssuming(0, v, now)
+}
+
+// latestPossible returns what majority could become once all clocks are known. mu is held.
+func (c *Clock) latestPossible(v *view.View, now time.Time) uint64 {
+	return c.majorityAssuming(math.MaxUint64, v, now)
+}
+
+// majorityAssuming is majority if each unknown clock shows a given time. mu is held.
+func (c *Clock) majorityAssuming(unknown uint64, v *view.View, now time.Time) uint64 {
 	clocks := make([]uint64, 0, 8) // enough for the usual cluster, without an allocation
 	for _, m := range v.Members {
 		if m.Kind != replog.Learner {
-			clocks = append(clocks, c.clockOf(m.ID, v, now))
+			clocks = append(clocks, cmp.Or(c.clockOf(m.ID, v, now), unknown))
 		}
 	}
 	return reachedByMajority(clocks)

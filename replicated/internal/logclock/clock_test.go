@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/view"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -24,9 +25,11 @@ func newFastLeader() *fastLeader {
 	v := &view.View{Self: 1, Leader: 1}
 	v.Members = replog.Voters(1, 2, 3)
 	l.Clock = New(nil, Config{
-		View:   func() *view.View { return v },
-		Own:    func() uint64 { return beginning + uint64(time.Since(l.begun).Milliseconds()) },
-		MaxAge: 5 * time.Second,
+		View:    func() *view.View { return v },
+		Own:     func() uint64 { return beginning + uint64(time.Since(l.begun).Milliseconds()) },
+		Ask:     func(machine.NodeID) {},
+		Timeout: time.Second,
+		MaxAge:  5 * time.Second,
 	})
 	return l
 }
@@ -47,9 +50,46 @@ func TestAnOldReadingIsNoSecondOpinion(t *testing.T) {
 		require.Zero(t, l.Now(), "as when the node leads again")
 		require.Contains(t, l.Problems()[0], "has not read the clocks")
 
+		l.ask(l.config.View())
+		time.Sleep(time.Second)
 		l.Receive(2, l.rightTime()) // node 3 is down
 		require.Equal(t, l.rightTime(), l.Now())
 		require.Len(t, l.Problems(), 1)
 		require.Contains(t, l.Problems()[0], "the clock of node 1 is 2h10m55s ahead")
 	})
+}
+
+func TestTheFirstReadingDecidesOnlyIfItAgrees(t *testing.T) {
+	const behind = 1
+	for name, test := range map[string]func(*testing.T, *fastLeader){
+		"it agrees": func(t *testing.T, l *fastLeader) {
+			l.Receive(2, l.rightTime())
+			require.Equal(t, l.rightTime(), l.Now())
+		},
+		"the next one overrules it": func(t *testing.T, l *fastLeader) {
+			l.Receive(2, behind)
+			require.Zero(t, l.Now())
+			l.Receive(3, l.rightTime())
+			require.Equal(t, l.rightTime(), l.Now())
+		},
+		"no other arrives": func(t *testing.T, l *fastLeader) {
+			// The second round is that of a quiet group that wakes, with an old reading.
+			for range 2 {
+				l.ask(l.config.View())
+				l.Receive(2, behind)
+				require.Zero(t, l.Now())
+				time.Sleep(time.Second)
+				require.EqualValues(t, behind+1000, l.Now())
+				time.Sleep(3 * time.Second)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				l := newFastLeader()
+				l.ask(l.config.View())
+				test(t, l)
+			})
+		})
+	}
 }
