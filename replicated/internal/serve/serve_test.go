@@ -19,6 +19,8 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/heartbeat"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/propose"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -32,6 +34,25 @@ func TestABatchIsRestamped(t *testing.T) {
 	require.True(t, restampAll(entries, 5))
 	require.Equal(t, batch(5), entries)
 	require.False(t, restampAll([]string{string(rsm.Register{}.AppendTo(nil))}, 5))
+}
+
+func TestASingleEntryIsRestamped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := fake.NewNode()
+		n.Elect(1, 1)
+		var proposed string
+		send := func(b *proposal.Batch) {
+			proposed = b.Entries[0]
+			b.Settle(0, rsm.Outcome{Kind: rsm.Applied})
+		}
+		proposer := propose.New(nil, propose.Config{Life: n.Life, Views: n.Views, Large: new(proposal.LargeCommands), Send: send})
+		h := NewHandler(nil, HandlerConfig{Views: n.Views, Proposer: proposer})
+
+		command := func(now uint64) string { return proposal.Encode(rsm.Command{Session: 1, Seq: 2, Now: now}) }
+		now := session.Now(nil)
+		h.propose(t.Context(), n.Views.Current(), command(2*now), proposal.Priority{})
+		require.Equal(t, command(now), proposed)
+	})
 }
 
 func TestResponses(t *testing.T) {
