@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -42,6 +43,7 @@ func (h *Held) Run(ctx context.Context, work func(ctx context.Context) error) (e
 	s.works.begin(w)
 	defer s.works.end(w)
 	defer func() {
+		w.returned.Store(true)
 		// With this context, Close also limits a release that gets no response.
 		if failure := h.Unlock(inner); failure != nil {
 			err = errors.Join(err, failure)
@@ -59,6 +61,8 @@ type workContext struct {
 	context.Context
 	cancel context.CancelCauseFunc
 	held   *Held
+	// returned means that the function has ended, and only the release is left.
+	returned atomic.Bool
 }
 
 // Err implements context.Context.
@@ -129,7 +133,7 @@ func (all *works) stop() ([]*workContext, <-chan struct{}) {
 
 // StopWork is for Tenet's own services, which give the work more time than the release.
 // It is the first step of [Locks.Close]: it cancels the functions of [Held.Run], and
-// waits until they have returned or ctx ends.
+// waits until they have returned or ctx ends. If they have, it also waits for their releases.
 func (l *Locks) StopWork(ctx context.Context, _ private.Key) {
 	l.mu.Lock()
 	l.shut()
@@ -151,6 +155,12 @@ func (l *Locks) StopWork(ctx context.Context, _ private.Key) {
 	select {
 	case <-sched.Case(l.rt, ended):
 	case <-sched.Wait(l.rt, ctx.Done()):
+	}
+
+	// A release ends within 2 s of its cancellation. It is no reason to keep the other locks.
+	isWorking := func(w *workContext) bool { return !w.returned.Load() }
+	if !slices.ContainsFunc(running, isWorking) {
+		<-sched.Wait(l.rt, ended)
 	}
 }
 

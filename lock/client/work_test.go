@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
@@ -82,6 +83,26 @@ func TestWorkThatOutlastsCloseKeepsItsLock(t *testing.T) {
 		require.WithinRange(t, <-job, returns, returns.Add(time.Second))
 		require.WithinRange(t, <-other, returns, returns.Add(time.Second))
 		require.NoError(t, l.Close(t.Context()))
+	})
+}
+
+func TestASlowReleaseIsNoWorkThatOutlastsClose(t *testing.T) {
+	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		var config Config
+		config.Intercept(private.Key{}, func(ctx context.Context, command string, send func(context.Context, string) (string, error)) (string, error) {
+			time.Sleep(500 * time.Millisecond) // virtual, and longer than waits
+			return send(ctx, command)
+		})
+		l := at(t, c, 2, config)
+		held := must(t, l, "job")
+		must(t, l, "other")
+		waits(func() error { return held.Run(t.Context(), func(context.Context) error { return nil }) })
+
+		ended, cancel := context.WithCancel(t.Context())
+		cancel()
+		require.NoError(t, l.Close(ended))
+		_, err := at(t, c, 1, Config{}).TryLock(t.Context(), "other")
+		require.NoError(t, err)
 	})
 }
 
