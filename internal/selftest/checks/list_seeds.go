@@ -27,6 +27,7 @@ var failedSeeds = []struct {
 	{"full/internal/harness/services/ledger", 1005679748},
 	{"full/internal/harness/services/lock", 551136150},
 	{"full/internal/harness/services/store", 338834885},
+	{"full/internal/harness/services/store", 551136150},
 	{"full/internal/harness/services/weak", 761712620},
 	{"full/internal/harness/sim/bare", 14200260},
 	{"full/internal/harness/sim/named", 542233536},

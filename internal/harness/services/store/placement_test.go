@@ -123,7 +123,8 @@ func TestTheStoreSurvivesTheLossOfARegion(t *testing.T) {
 				return r.work.lists.appends(ctx, c, 2)
 			}
 			stop = r.drive(survivors, 100*time.Millisecond, readAndWrite)
-			w.Sleep(100 * time.Millisecond)
+			// A survivor begins within one period, which the quantized clock may round up.
+			w.Sleep(110 * time.Millisecond)
 			if calls := stop(); calls < len(survivors) || w.Elapsed()-begun > 6*time.Second {
 				w.Failf("liveness", "%d survivors were served in %v", calls, w.Elapsed()-begun)
 			}
