@@ -21,6 +21,20 @@ type measure struct {
 	factor, margin int
 }
 
+func (now measure) exceeds(was measure) bool { return now.amount > was.amount*was.factor+was.margin }
+
+const goroutinesMeasure = "goroutines"
+
+// goroutinesOf returns that measure of a footprint. It is zero if there is none.
+func goroutinesOf(footprint []measure) measure {
+	for _, m := range footprint {
+		if m.what == goroutinesMeasure {
+			return m
+		}
+	}
+	return measure{}
+}
+
 func (t *trial) demandBounded(before, after []measure) {
 	for _, was := range before {
 		for _, now := range after {
@@ -28,7 +42,7 @@ func (t *trial) demandBounded(before, after []measure) {
 				continue
 			}
 			var err error
-			if now.amount > was.amount*was.factor+was.margin {
+			if now.exceeds(was) {
 				err = fmt.Errorf("%s: %d, and earlier %d", now.what, now.amount, was.amount)
 			}
 			t.demand(service.Bounded, "costs follow live data and live members", err)
@@ -58,10 +72,24 @@ func (t *trial) churn() {
 	}
 	round()
 	before := t.footprint(veteran, 5*time.Second)
-	for i := 0; i < churnRounds || t.Elapsed() < t.run.Duration("age"); i++ {
+	rounds := 0
+	for ; rounds < churnRounds || t.Elapsed() < t.run.Duration("age"); rounds++ {
 		round()
 	}
-	t.demandBounded(before, t.footprint(veteran, 75*time.Second))
+	after := t.footprint(veteran, 75*time.Second)
+
+	// A node can also gain goroutines for its live peers, such as those of a connection for
+	// snapshots to each. That ends at some level, but a leak goes on in as many further rounds.
+	if level := goroutinesOf(after); level.exceeds(goroutinesOf(before)) {
+		before = slices.DeleteFunc(before, func(m measure) bool { return m.what == goroutinesMeasure })
+		t.demandBounded(before, after)
+		for range rounds {
+			round()
+		}
+		before = []measure{level}
+		after = t.footprint(veteran, 75*time.Second)
+	}
+	t.demandBounded(before, after)
 	if t.Scheduler != nil {
 		t.pause()
 		removed := without(t.nodes, slices.Concat(founders, t.members)...)
@@ -117,7 +145,7 @@ func (t *trial) footprint(n *node, idle time.Duration) []measure {
 	goroutines, _ := n.process.Usage()
 	sent := t.sent()
 	t.Sleep(5 * time.Second)
-	all = append(all, measure{"goroutines", goroutines - shardGoroutines*(shards-1), 1, churnRounds - 1})
+	all = append(all, measure{goroutinesMeasure, goroutines - shardGoroutines*(shards-1), 1, churnRounds - 1})
 	if !t.work.NeverIdle {
 		all = append(all, measure{"bytes sent in 5 idle seconds", (t.sent() - sent) / shards, 3, 4 << 10})
 	}

@@ -13,11 +13,13 @@ var failedSeeds = []struct {
 	seed  uint64
 }{
 	{"cluster/eventual", 456512203},
+	{"cluster/lock", 551136150},
 	{"cluster/lock", 647025096},
 	{"cluster/lock", 763985141},
 	{"cluster/placement", 305872144},
 	{"cluster/placement", 892709495},
 	{"cluster/register", 469455977},
+	{"cluster/replicated", 551136150},
 	{"cluster/shard", 299018004},
 	{"full/cmd/tenet", 477523985},
 	{"full/cmd/tenet", 658338135},

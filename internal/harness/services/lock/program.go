@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // program is the application in a node or outside. It keeps the locks that it is
@@ -233,7 +234,17 @@ func (h holding) unlock(ctx context.Context, id int) error {
 	if id%4 != 0 || ctx.Err() != nil {
 		return h.Unlock(ctx)
 	}
-	return h.Run(ctx, func(context.Context) error { return nil })
+	started := false
+	err := h.Run(ctx, func(context.Context) error {
+		started = true
+		return nil
+	})
+	// A client that is closing starts no work, and Run reports that beside the release's error.
+	releaseFailed := ended(err) || errors.Is(err, machine.ErrUnknown)
+	if !started && errors.Is(err, client.ErrClosed) && !releaseFailed {
+		return nil
+	}
+	return err
 }
 
 // ended reports whether err says why a lock is no longer held.
