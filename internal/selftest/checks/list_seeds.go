@@ -16,6 +16,7 @@ var failedSeeds = []struct {
 	{"cluster/lock", 551136150},
 	{"cluster/lock", 647025096},
 	{"cluster/lock", 763985141},
+	{"cluster/persistent", 551136150},
 	{"cluster/placement", 305872144},
 	{"cluster/placement", 892709495},
 	{"cluster/register", 469455977},

@@ -74,6 +74,7 @@ func (t *Table) Clear() {
 	clear(t.texts)
 	t.runs = t.runs[:0]
 	t.texts = t.texts[:0]
+	t.calls = t.calls[:0] // ApplyBatch has cleared them
 }
 
 // Apply passes a command to an application, or each command of a run.
