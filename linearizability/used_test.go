@@ -62,6 +62,43 @@ func TestHealthyUsedObjects(t *testing.T) {
 	}
 }
 
+// TestALockThatIsHeldAtTheStart has a client whose first calls overlap, as they do in a
+// log with coarse times. Its release is first, although its acquisition began earlier.
+func TestALockThatIsHeldAtTheStart(t *testing.T) {
+	calls := map[string][]history.Operation{
+		"a release within the acquisition": {
+			{Process: 0, F: "acquire", Call: 0, Return: 3},
+			{Process: 4, F: "release", Call: 1, Return: 2},
+			{Process: 0, F: "release", Call: 4, Return: 5},
+		},
+		"another holder between them": {
+			{Process: 1, F: "acquire", Call: 0, Return: 4},
+			{Process: 0, F: "acquire", Call: 1, Return: 7},
+			{Process: 4, F: "release", Call: 2, Return: 3},
+			{Process: 1, F: "release", Call: 5, Return: 6},
+			{Process: 0, F: "release", Call: 8, Return: 9},
+		},
+	}
+	for _, modelName := range []string{"mutex", "fenced-mutex"} {
+		for name, ops := range calls {
+			t.Run(modelName+"/"+name, func(t *testing.T) {
+				h := &history.History{Readings: "initial=inferred", SameClient: map[int64]int64{4: 0}}
+				for _, op := range ops {
+					op.Status = history.OK
+					h.Operations = append(h.Operations, op)
+				}
+				v := checkCalls(t, modelName, h, linearizability.Options{})
+				require.Equal(t, engine.Valid, v.Outcome, v.Why)
+
+				// No initial state explains a further release.
+				h.Operations = append(h.Operations, history.Operation{F: "release", Status: history.OK, Call: 10, Return: 11})
+				v = checkCalls(t, modelName, h, linearizability.Options{})
+				require.Equal(t, engine.Invalid, v.Outcome, v.Why)
+			})
+		}
+	}
+}
+
 // drawUsedHistory runs calls on one or two objects, and omits the first ones.
 func drawUsedHistory(t *rapid.T, m model.Model) *history.History {
 	states := []model.State{m.Init(), m.Init()}

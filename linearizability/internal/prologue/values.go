@@ -264,20 +264,32 @@ func (o *object) acquires(c call) bool {
 	return c.action.Code == acquisition.Code
 }
 
-// holders returns an acquisition by each process whose first success is a release.
+// holders returns an acquisition by each process whose first success may be a release.
 func (o *object) holders() []Prologue {
 	var all []Prologue
-	seen := map[int64]bool{}
+	// acquired has the time at which the first acquisition of each process returned.
+	acquired := map[int64]int64{}
+	offered := map[int64]bool{}
 	for _, c := range o.early(func(call) bool { return true }) {
-		if c.Status != history.OK || seen[c.Process] {
+		if c.Status != history.OK || offered[c.Process] {
 			continue
 		}
-		seen[c.Process] = true
-		if !o.acquires(c) {
-			p := o.single(fmt.Sprintf("is held by process %d at the start", c.Process), "acquire", history.Nil)
-			p.ops[0].Process = c.Process
-			all = append(all, p)
+		returned, hasAcquired := acquired[c.Process]
+		if o.acquires(c) {
+			if !hasAcquired {
+				acquired[c.Process] = c.Return
+			}
+			continue
 		}
+		// The calls of one client overlap if it has several threads, or if the log's
+		// times are coarse. So a release may come before a call that began earlier.
+		if hasAcquired && returned < c.Call {
+			continue
+		}
+		offered[c.Process] = true
+		p := o.single(fmt.Sprintf("is held by process %d at the start", c.Process), "acquire", history.Nil)
+		p.ops[0].Process = c.Process
+		all = append(all, p)
 	}
 	return all
 }
