@@ -24,4 +24,7 @@ var (
 	// ErrLogFull means that a write was refused for lack of disk space or file
 	// descriptors. It has had no effect. Writes resume when the shortage ends.
 	ErrLogFull = replicated.ErrLogFull
+	// ErrNotFinal means that a value was refused because release 7 could not read it, and
+	// the cluster's upgrade is not final. See [replicated.Finalize].
+	ErrNotFinal = replicated.ErrNotFinal
 )

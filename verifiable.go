@@ -20,17 +20,16 @@ type verifiableKV struct{ *kv.Service }
 // Digest implements rsm.Digester. Equal states have equal snapshots.
 func (s verifiableKV) Digest() io.WriterTo { return s.Snapshot() }
 
-// sharedKVVersion is the version from which the commands of StartKV share log entries.
-// The store counts its own revisions, and ignores the log index.
-const sharedKVVersion = 1
+// ApplicationVersion implements rsm.Versioned. A wrapper does not inherit the service's
+// version.
+func (s verifiableKV) ApplicationVersion() uint64 { return private.VersionOf(s.Service) }
 
-// ApplicationVersion and SharedEntriesVersion implement rsm.EntrySharer.
-func (verifiableKV) ApplicationVersion() uint64   { return sharedKVVersion }
-func (verifiableKV) SharedEntriesVersion() uint64 { return sharedKVVersion }
+// SharedEntriesVersion implements rsm.EntrySharer. The store counts its own revisions, and
+// ignores the log index.
+func (verifiableKV) SharedEntriesVersion() uint64 { return 1 }
 
-// ActivatedByHand keeps a new cluster at version 0. Programs open the store's data and
-// backups with state machines of their own, which would stop at a required version.
-func (verifiableKV) ActivatedByHand(private.Key) {}
+// ActivatedWhenFinal has an upgraded cluster activate that version by itself.
+func (verifiableKV) ActivatedWhenFinal(private.Key) {}
 
 type verifiableLocks struct{ *lock.Service }
 

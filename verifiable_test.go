@@ -112,8 +112,6 @@ func TestConcurrentPutsOfKVShareLogEntries(t *testing.T) {
 		require.NoError(t, err)
 		before, err := store.Node().Status()
 		require.NoError(t, err)
-		require.Zero(t, before.RequiredVersion, "any state machine with the store's service can open the data")
-		require.NoError(t, store.Node().Activate(background, 1))
 
 		revisions := make([]uint64, puts)
 		errs := make([]error, puts)

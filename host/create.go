@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/internal/admission"
 	"github.com/tenet-go/tenet/host/internal/founding"
 	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/identity"
@@ -48,7 +49,7 @@ func build(c Config, begin func(*Host) (identity.Identity, error), fill func(*Ho
 	}
 	c.Folder = dir
 	c.Offline = true
-	h, err := open(context.Background(), c, begin)
+	h, err := open(context.Background(), c, func(h *Host, _ admission.FirstSurvey) (identity.Identity, error) { return begin(h) })
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package host
 
 import (
 	"net"
+	"slices"
 
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/nodeset"
@@ -40,7 +41,25 @@ func (h *Host) describe() *survey.Description {
 	// until it is closed.
 	standing := !d.Withdrawn && !h.admission.Founding() && h.Err() == nil
 	d.Quorum = quorum && standing
+	d.Members = h.currentMembers(d)
+	d.Upgrade = control.UpgradeDue
+	if h.IsFinal() {
+		d.Upgrade = control.UpgradeFinal
+	}
 	return d
+}
+
+// currentMembers returns the members of all groups. In doubt, it includes a node.
+func (h *Host) currentMembers(own *survey.Description) []machine.NodeID {
+	if !h.config.Dynamic {
+		return own.Nodes
+	}
+	if current := h.members.Current(); current != nil {
+		return current
+	}
+	// No group has started yet, so any node that this one has met may be a member.
+	met := nodeset.Union(own.Nodes, nodeset.Sorted(own.DirectoryIDs))
+	return nodeset.Filter(met, func(id machine.NodeID) bool { return !slices.Contains(own.Former, id) })
 }
 
 // allDirectoryIDs returns the IDs of the data directories of this node and its peers.

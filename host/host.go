@@ -25,6 +25,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/room"
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/unopened"
+	"github.com/tenet-go/tenet/host/internal/upgrade"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -43,6 +44,9 @@ type Host struct {
 	dir      disk.Folder
 	unlock   func() error
 	identity identity.Identity
+	// storedIdentity has the fields of the file that change while the host runs.
+	storedIdentity *identity.Stored
+	upgrade        *upgrade.State
 
 	// The log, and the groups that have records in it.
 	log      *wal.Log

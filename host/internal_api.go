@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
@@ -67,6 +68,10 @@ func (a internalAPI) ClientVersion(conn net.Conn) uint16 {
 }
 
 func (a internalAPI) AnnounceFull(cause func() error) { a.host.room.Announce(cause) }
+
+func (a internalAPI) Final() *atomic.Bool { return a.host.upgrade.Flag() }
+
+func (a internalAPI) Finalized() <-chan struct{} { return a.host.upgrade.Finalized() }
 
 func (a internalAPI) Fail(err error) { a.host.life.Stop(err) }
 

@@ -48,8 +48,11 @@ func OpenWithin(ctx context.Context, _ private.Key, c Config) (*Host, error) {
 	return open(ctx, c, (*Host).identify)
 }
 
-// open is Open with a function that returns the identity of the locked directory.
-func open(ctx context.Context, c Config, identify func(*Host) (identity.Identity, error)) (*Host, error) {
+// identifier returns the identity of the locked directory.
+type identifier func(*Host, admission.FirstSurvey) (identity.Identity, error)
+
+// open is Open with another identifier.
+func open(ctx context.Context, c Config, identify identifier) (*Host, error) {
 	if err := c.complete(c.checkListen()); err != nil {
 		return nil, err
 	}
@@ -66,7 +69,7 @@ func open(ctx context.Context, c Config, identify func(*Host) (identity.Identity
 	// The survey comes first, so that a node that is refused stores no identity.
 	first, err := h.surveyFirst(ctx)
 	if err == nil {
-		h.identity, err = identify(h)
+		h.identity, err = identify(h, first)
 	}
 	if err == nil {
 		err = h.openStorage()
@@ -130,7 +133,7 @@ func (h *Host) local() admission.Local {
 }
 
 // identify reads the identity of the directory, or gives it one if it is empty.
-func (h *Host) identify() (identity.Identity, error) {
+func (h *Host) identify(first admission.FirstSurvey) (identity.Identity, error) {
 	c := &h.config
 	if c.Offline {
 		return founding.ReadFinished(h.dir)
@@ -142,6 +145,8 @@ func (h *Host) identify() (identity.Identity, error) {
 		TLS:       c.TLS,
 		Client:    c.surveyClient(),
 		Reserve:   c.reserveAddress,
+		// An empty directory may also be that of a founder who comes late to an upgraded cluster.
+		Final: c.finalizes() && first.AllAreFinal(),
 	}
 	if c.Check != nil {
 		start.Check = func(id identity.Identity) error { return c.Check(exportIdentity(id)) }
@@ -164,9 +169,11 @@ func (h *Host) openStorage() error {
 	if err := h.recordLog(); err != nil {
 		return errors.Join(err, h.log.Close())
 	}
+	h.storedIdentity = identity.NewStored(h.rt, h.dir, h.identity)
 	h.catalog = catalog.New(h.rt, catalog.Config{
 		Dir:       h.dir,
 		Identity:  h.identity,
+		Stored:    h.storedIdentity,
 		Err:       h.life.Err,
 		LogGroups: h.log.Groups,
 		// The settings are read later, by connect.

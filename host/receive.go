@@ -70,6 +70,9 @@ func (r receiver) control(from machine.NodeID, b []byte) {
 	if m.Poll != nil && h.network.online.Load() {
 		h.poller.Receive(from, *m.Poll)
 	}
+	if m.Upgrade != "" && h.config.finalizes() && h.network.online.Load() {
+		h.upgrade.Receive(from, m.Upgrade)
+	}
 	if h.config.trustsPeers() {
 		h.fitness.CheckProgress(from, m.Seen)
 	}

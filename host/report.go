@@ -15,6 +15,7 @@ func (h *Host) ReportForClients(key private.Key) pinning.Report {
 		Origin:      id.Origin,
 		Initial:     id.Nodes,
 		Directories: h.Internal(key).DirectoryIDs(),
+		Final:       h.IsFinal(),
 	}
 	for _, member := range append(nodeset.Sorted(h.Peers()), id.Node) {
 		if address := h.AddressOf(member); address != "" {

@@ -21,6 +21,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/finality"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/private"
@@ -59,6 +60,7 @@ func (h *Host) connect(first admission.FirstSurvey) error {
 		c.Listen = ""
 		c.Peers = nil
 	}
+	h.wireUpgrade()
 	h.wirePeers()
 	h.wireAdmission()
 
@@ -82,6 +84,7 @@ func (h *Host) connect(first admission.FirstSurvey) error {
 	}
 	h.network.Transport = started
 	h.network.online.Store(true)
+	h.Serve(finality.Kind, h.serveFinalize) // it needs the transport
 	h.startBackgroundTasks()
 	return nil
 }
@@ -259,6 +262,9 @@ func (h *Host) startBackgroundTasks() {
 			pruner.Prune()
 			h.history.FlushSoon() // which also records a jump of the clock
 		})
+	}
+	if c.finalizes() {
+		h.upgrade.Start()
 	}
 	if c.Offline {
 		return

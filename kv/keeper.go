@@ -19,7 +19,7 @@ type keeper interface {
 	put(ctx context.Context, key, value string) (revision uint64, err error)
 	// replace puts a value if a revision was the last to change the key.
 	replace(ctx context.Context, key, value string, revision uint64) (uint64, error)
-	// update puts a value in the place of those that get has returned.
+	// update puts a value in the place of those that get has returned, and keeps the lease.
 	update(ctx context.Context, old *held, value string) (revision uint64, err error)
 	delete(ctx context.Context, key string) (revision uint64, err error)
 	watch(ctx context.Context, prefix string, from uint64) iter.Seq2[Change, error]
@@ -29,11 +29,12 @@ type keeper interface {
 type held struct {
 	key      string
 	revision uint64
+	hasLease bool
 	Siblings
 }
 
 func heldOf(p *Pair) held {
-	h := held{key: p.Key, revision: p.ModRevision}
+	h := held{key: p.Key, revision: p.ModRevision, hasLease: p.Lease != 0}
 	if p.Version != 0 {
 		h.Values = []string{p.Value}
 	}
@@ -115,7 +116,11 @@ func (k storeKeeper) put(ctx context.Context, key, value string) (uint64, error)
 }
 
 func (k storeKeeper) replace(ctx context.Context, key, value string, revision uint64) (uint64, error) {
-	a, err := k.store.Txn(ctx, Txn{If: []Condition{Unchanged(key, revision)}, Then: k.puts(key, value)})
+	return k.ifUnchanged(ctx, key, revision, k.puts(key, value))
+}
+
+func (k storeKeeper) ifUnchanged(ctx context.Context, key string, revision uint64, puts []Op) (uint64, error) {
+	a, err := k.store.Txn(ctx, Txn{If: []Condition{Unchanged(key, revision)}, Then: puts})
 	if err == nil && a.Outcome == Otherwise {
 		err = outcome.NotApplied(ErrChanged)
 	}
@@ -123,7 +128,11 @@ func (k storeKeeper) replace(ctx context.Context, key, value string, revision ui
 }
 
 func (k storeKeeper) update(ctx context.Context, old *held, value string) (uint64, error) {
-	return k.replace(ctx, old.key, value, old.revision)
+	puts := k.puts(old.key, value)
+	if old.hasLease && k.lease == 0 {
+		puts[0].Keep = KeepLease
+	}
+	return k.ifUnchanged(ctx, old.key, old.revision, puts)
 }
 
 func (k storeKeeper) delete(ctx context.Context, key string) (uint64, error) {
@@ -159,8 +168,12 @@ func (k txnKeeper) replace(ctx context.Context, key, value string, revision uint
 	return k.put(ctx, key, value)
 }
 
-func (k txnKeeper) update(ctx context.Context, old *held, value string) (uint64, error) {
-	return k.put(ctx, old.key, value)
+func (k txnKeeper) update(_ context.Context, old *held, value string) (uint64, error) {
+	put := Put(old.key, value)
+	if old.hasLease || k.txn.keepsLease(old.key) {
+		put.Keep = KeepLease
+	}
+	return Pending, k.txn.write(put)
 }
 
 func (k txnKeeper) delete(ctx context.Context, key string) (uint64, error) {

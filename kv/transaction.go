@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/finality"
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 // Reader performs the reads of one attempt of a transaction function. A store
@@ -75,6 +78,23 @@ func (t *Txn) write(o Op) error {
 		r.writes = slices.Insert(r.writes, at, o)
 	}
 	return nil
+}
+
+// keepsLease reports whether the transaction has written a key, and has kept its lease.
+func (t *Txn) keepsLease(key string) bool {
+	if t.running == nil {
+		return false
+	}
+	at, found := t.running.find(key)
+	return found && t.running.writes[at].Keep&KeepLease != 0
+}
+
+// RequireFinal is for Tenet's own services. See finality.Checker.
+func (t *Txn) RequireFinal(ctx context.Context, _ private.Key) error {
+	if t.running == nil {
+		return ErrNotRunning
+	}
+	return finality.Require(ctx, t.running.reader)
 }
 
 func (r *running) find(key string) (at int, found bool) {

@@ -2,14 +2,15 @@ package kv
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/codec"
+	"github.com/tenet-go/tenet/internal/finality"
 	"github.com/tenet-go/tenet/internal/outcome"
-	"github.com/tenet-go/tenet/internal/storedjson"
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 // Codec converts between values of type T and stored strings.
@@ -18,19 +19,20 @@ type Codec[T any] interface {
 	Decode(s string) (T, error)
 }
 
-// JSON is the codec that In uses.
+// JSON is the codec that In uses. A value is read as it was written, or Encode fails.
+// [docs/build/values.md] has the rules.
+//
+// [docs/build/values.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/values.md
 type JSON[T any] struct{}
 
 // Encode implements Codec.
-func (JSON[T]) Encode(value T) (string, error) {
-	b, err := storedjson.Marshal(value)
-	return string(b), err
-}
+func (JSON[T]) Encode(value T) (string, error) { return codec.Encode(value, codec.Stored) }
 
 // Decode implements Codec.
-func (JSON[T]) Decode(s string) (value T, err error) {
-	return value, json.Unmarshal([]byte(s), &value)
-}
+func (JSON[T]) Decode(s string) (T, error) { return codec.Decode[T](s, codec.Stored) }
+
+// IsDefault is for Tenet's own services. It is false for a user's codec that embeds JSON.
+func (JSON[T]) IsDefault(_ private.Key, self any) bool { return self == JSON[T]{} }
 
 // Map gives typed access to the keys under a prefix. Keys passed to and
 // returned by its methods omit the prefix.
@@ -43,7 +45,10 @@ type Map[T any] struct {
 	consistency Consistency
 	codec       Codec[T]
 	merge       func(older, newer T) T
-	lease       uint64
+	// lastWins means that the user has accepted to lose concurrent updates.
+	lastWins bool
+	lease    uint64
+	source   Source
 	// keeper is nil if each call fails, with err.
 	keeper keeper
 	err    error
@@ -58,7 +63,7 @@ func In[T any](s Source, prefix string, c ...Consistency) *Map[T] {
 
 // InWith is like [In] but uses the given codec.
 func InWith[T any](s Source, prefix string, codec Codec[T], c ...Consistency) *Map[T] {
-	m := &Map[T]{prefix: prefix, codec: codec}
+	m := &Map[T]{prefix: prefix, codec: codec, source: s}
 	switch len(c) {
 	case 0:
 	case 1:
@@ -75,6 +80,7 @@ func InWith[T any](s Source, prefix string, codec Codec[T], c ...Consistency) *M
 // transaction t.
 func (m *Map[T]) In(t *Txn) *Map[T] {
 	inside := *m
+	inside.source = t
 	if m.err == nil {
 		inside.keeper, inside.err = keeperOf(t, m.consistency)
 	}
@@ -83,8 +89,8 @@ func (m *Map[T]) In(t *Txn) *Map[T] {
 
 // WithLease returns a copy of the map whose Put, Create, Replace and Update
 // attach the key to a lease, so that the key is deleted when the lease ends.
-// They fail with ErrNoLease if it has ended. A later write without the lease
-// detaches the key. An id of 0 means no lease.
+// They fail with ErrNoLease if it has ended. A later Put or Replace without
+// the lease detaches the key, but Update does not. An id of 0 means no lease.
 //
 // Only Strong keys can have a lease, and not in a transaction function: such
 // writes fail with ErrConsistency.
@@ -100,13 +106,22 @@ func (m *Map[T]) WithLease(id uint64) *Map[T] {
 // count that value twice. For example, set union is correct, but addition is
 // not.
 //
-// Without a merge function, the last writer wins: reads hide the other values
-// and the next write discards them, even though they were acknowledged. Strong
-// keys never have concurrent values.
+// Without a merge function, a read returns the last of the concurrent values, and
+// Update fails: see [Map.LastWriteWins]. Strong keys never have concurrent values.
 func (m *Map[T]) Merging(merge func(older, newer T) T) *Map[T] {
 	merging := *m
 	merging.merge = merge
 	return &merging
+}
+
+// LastWriteWins returns a copy of the map that has no merge function, and whose Update
+// accepts to lose a concurrent update of a Causal or Eventual key. Reads hide the other
+// values and the next write discards them, even though they were acknowledged.
+func (m *Map[T]) LastWriteWins() *Map[T] {
+	lossy := *m
+	lossy.merge = nil
+	lossy.lastWins = true
+	return &lossy
 }
 
 // Entry is a key with its value.
@@ -120,13 +135,17 @@ type Entry[T any] struct {
 	Deleted bool
 }
 
+// visible returns the stored values from which a read makes its result.
+func (m *Map[T]) visible(h *held) []string {
+	if m.merge == nil && len(h.Values) > 1 {
+		return h.Values[len(h.Values)-1:]
+	}
+	return h.Values
+}
+
 func (m *Map[T]) entry(h *held) (e Entry[T], err error) {
 	e.Key, e.Revision, e.Deleted = h.key[len(m.prefix):], h.revision, len(h.Values) == 0
-	values := h.Values
-	if m.merge == nil && len(values) > 1 {
-		values = values[len(values)-1:]
-	}
-	for i, text := range values {
+	for i, text := range m.visible(h) {
 		value, err := m.codec.Decode(text)
 		switch {
 		case err != nil && m.consistency == Strong:
@@ -199,26 +218,29 @@ func (m *Map[T]) All(ctx context.Context) (entries []Entry[T], revision uint64, 
 
 // Put sets a key and returns the revision.
 func (m *Map[T]) Put(ctx context.Context, key string, value T) (revision uint64, err error) {
-	return m.write("put", key, value, func(k keeper, text string) (uint64, error) { return k.put(ctx, m.prefix+key, text) })
+	return m.write(ctx, "put", key, value, nil, func(k keeper, text string) (uint64, error) { return k.put(ctx, m.prefix+key, text) })
 }
 
 // Create sets a key that does not exist yet. It returns ErrChanged if the key
 // exists.
 func (m *Map[T]) Create(ctx context.Context, key string, value T) (revision uint64, err error) {
-	return m.write("create", key, value, func(k keeper, text string) (uint64, error) { return k.replace(ctx, m.prefix+key, text, 0) })
+	return m.write(ctx, "create", key, value, nil, func(k keeper, text string) (uint64, error) { return k.replace(ctx, m.prefix+key, text, 0) })
 }
 
 // Replace sets a key if it was last modified at revision, which usually comes
 // from an [Entry]. Otherwise it returns ErrChanged.
 func (m *Map[T]) Replace(ctx context.Context, key string, value T, revision uint64) (newRevision uint64, err error) {
-	return m.write("replace", key, value, func(k keeper, text string) (uint64, error) { return k.replace(ctx, m.prefix+key, text, revision) })
+	return m.write(ctx, "replace", key, value, nil, func(k keeper, text string) (uint64, error) { return k.replace(ctx, m.prefix+key, text, revision) })
 }
 
-// write encodes a value, and lets put write it.
-func (m *Map[T]) write(do, key string, value T, put func(k keeper, text string) (uint64, error)) (revision uint64, err error) {
+// write encodes a value, and lets put write it. The value was derived from the stored
+// ones, if there are any.
+func (m *Map[T]) write(
+	ctx context.Context, do, key string, value T, stored []string, put func(k keeper, text string) (uint64, error),
+) (revision uint64, err error) {
 	var text string
 	if err = m.err; err == nil {
-		text, err = m.codec.Encode(value)
+		text, err = m.encode(ctx, value, stored)
 	}
 	k := m.keeper
 	if err == nil && m.lease != 0 {
@@ -233,6 +255,32 @@ func (m *Map[T]) write(do, key string, value T, put func(k keeper, text string) 
 	return revision, nil
 }
 
+// encode returns the text to store. An error matches ErrNotApplied.
+func (m *Map[T]) encode(ctx context.Context, value T, stored []string) (text string, err error) {
+	_, isJSON := m.codec.(JSON[T])
+	if isJSON && len(stored) > 0 {
+		text, err = codec.EncodeUpdate(value, stored...)
+	} else {
+		text, err = m.codec.Encode(value)
+	}
+	if err == nil && codec.IsMarked(text) {
+		err = requireFinal(ctx, m.source)
+	}
+	return text, outcome.NotApplied(err)
+}
+
+func requireFinal(ctx context.Context, s Source) error {
+	if mixed, ok := s.(Mixed); ok {
+		return finality.Require(ctx, mixed.Strong()) // all levels are on the same nodes
+	}
+	return finality.Require(ctx, s)
+}
+
+// ErrNoMerge means that Update was called for a Causal or Eventual key, and that the map
+// does not say what becomes of concurrent updates. The error also matches ErrNotApplied.
+var ErrNoMerge = errors.New("a concurrent update could be lost: give the map a merge function with Merging, " +
+	"or accept the loss with LastWriteWins")
+
 // Update reads a key, calls change with its value, and writes the result. If
 // the key does not exist, change receives the zero value. If change fails,
 // Update writes nothing and returns the error. If the read fails, the error
@@ -240,13 +288,17 @@ func (m *Map[T]) write(do, key string, value T, put func(k keeper, text string) 
 //
 // For a Strong key, Update retries after a concurrent write, so change may run
 // several times. For a Causal or Eventual key, change runs once, and the store
-// keeps both the result and any concurrently written value; see [Map.Merging].
+// keeps both the result and any concurrently written value. Such a map needs
+// [Map.Merging] or [Map.LastWriteWins], or else Update fails with ErrNoMerge.
 //
-// With the JSON codec, Update drops the stored fields that T lacks. The first time
-// that happens to a type, it logs a warning to slog.Default().
+// Update keeps what it did not read: the key's lease and, with the JSON codec, the
+// stored fields that T lacks. If it cannot tell where such a field belongs, it fails.
 func (m *Map[T]) Update(ctx context.Context, key string, change func(T) (T, error)) (Entry[T], error) {
 	if m.err != nil {
 		return Entry[T]{}, m.fail("update", key, m.err)
+	}
+	if m.consistency != Strong && m.merge == nil && !m.lastWins {
+		return Entry[T]{}, m.fail("update", key, outcome.NotApplied(ErrNoMerge))
 	}
 	for {
 		old, err := m.keeper.get(ctx, m.prefix+key, 0)
@@ -262,18 +314,12 @@ func (m *Map[T]) Update(ctx context.Context, key string, change func(T) (T, erro
 		if err != nil {
 			return Entry[T]{}, m.fail("update", key, err)
 		}
-		m.warnOfDropped(&old)
-		e.Revision, err = m.write("update", key, e.Value, func(k keeper, text string) (uint64, error) { return k.update(ctx, &old, text) })
+		e.Revision, err = m.write(ctx, "update", key, e.Value, m.visible(&old), func(k keeper, text string) (uint64, error) {
+			return k.update(ctx, &old, text)
+		})
 		if !errors.Is(err, ErrChanged) {
 			return e, err
 		}
-	}
-}
-
-// warnOfDropped reports the fields of a key that its next write loses.
-func (m *Map[T]) warnOfDropped(old *held) {
-	if _, isJSON := m.codec.(JSON[T]); isJSON {
-		storedjson.WarnOfDropped[T](old.key, old.Values...)
 	}
 }
 

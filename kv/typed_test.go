@@ -55,7 +55,7 @@ func TestCodecsCanBeReplaced(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "42", store.State.Get(kv.Get(kv.Span{Key: "n/a"})).Results[0].Pairs[0].Value)
 	_, err = numbers.Put(ctx, "a", -1)
-	require.EqualError(t, err, `kv: put "n/a": a negative number`)
+	require.EqualError(t, err, `kv: put "n/a": not applied: a negative number`)
 
 	_, err = kv.In[string](store, "n/").Put(ctx, "b", "text")
 	require.NoError(t, err)

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"math/big"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/selftest/faulty"
-	"github.com/tenet-go/tenet/internal/selftest/logtest"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -21,7 +21,7 @@ type account struct {
 
 var storedAccount = account{Owner: "Ann", Balance: 5}
 
-// strictAccount lacks a field, and refuses values that have it, as the manual shows.
+// strictAccount lacks a field, and refuses values that have it.
 type strictAccount struct{ Balance int }
 
 func (a *strictAccount) UnmarshalJSON(text []byte) error {
@@ -35,7 +35,7 @@ func keep[T any](value T) (T, error) { return value, nil }
 
 // useAs reads and updates the key "a" as a T, in each way that a level has.
 func useAs[T any](ctx context.Context, store mixed, c kv.Consistency) []error {
-	m := kv.In[T](store, "", c)
+	m := kv.In[T](store, "", c).LastWriteWins()
 	_, get := m.Get(ctx, "a")
 	_, _, all := m.All(ctx)
 	_, update := m.Update(ctx, "a", keep)
@@ -75,17 +75,15 @@ func TestChangedTypes(t *testing.T) {
 	for name, c := range map[string]struct {
 		use     func(context.Context, mixed, kv.Consistency) []error
 		failure string
-		after   account
 	}{
-		"added":   {use: useAs[added], after: storedAccount},
-		"widened": {use: useAs[widened], after: storedAccount},
-		"retyped": {use: useAs[retyped], failure: "Balance", after: storedAccount},
-		"strict":  {use: useAs[strictAccount], failure: `unknown field "Owner"`, after: storedAccount},
-		"removed": {use: useAs[removed], after: account{Balance: 5}},
-		"renamed": {use: useAs[renamed], after: account{Balance: 5}},
+		"added":   {use: useAs[added]},
+		"widened": {use: useAs[widened]},
+		"retyped": {use: useAs[retyped], failure: "Balance"},
+		"strict":  {use: useAs[strictAccount], failure: `unknown field "Owner"`},
+		"removed": {use: useAs[removed]},
+		"renamed": {use: useAs[renamed]},
 	} {
 		t.Run(name, func(t *testing.T) {
-			log := logtest.Default(t)
 			store, ctx := newMixed(), t.Context()
 			for _, level := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
 				old := kv.In[account](store, "", level)
@@ -100,15 +98,34 @@ func TestChangedTypes(t *testing.T) {
 				}
 				e, err := old.Get(ctx, "a")
 				require.NoError(t, err)
-				require.Equal(t, c.after, e.Value)
-			}
-			if c.after == storedAccount {
-				require.Empty(t, log.Lines())
-			} else {
-				require.Len(t, log.Lines("drops a stored field", name, "Owner"), 1)
+				require.Equal(t, storedAccount, e.Value)
 			}
 		})
 	}
+}
+
+func TestUpdateKeepsTheLease(t *testing.T) {
+	store, ctx := alone{kv.NewState()}, t.Context()
+	store.State.Apply(0, kv.Command{Do: kv.Grant{Lease: 7, TTL: 100}}.Encode())
+	numbers := kv.In[int](store, "")
+	lease := func() uint64 { return store.State.Get(kv.Get(kv.Span{Key: "a"})).Results[0].Pairs[0].Lease }
+	_, err := numbers.WithLease(7).Put(ctx, "a", 1)
+	require.NoError(t, err)
+
+	_, err = numbers.Update(ctx, "a", keep)
+	require.NoError(t, err)
+	require.EqualValues(t, 7, lease())
+
+	require.NoError(t, store.run(ctx, func(txn *kv.Txn) error {
+		_, first := numbers.In(txn).Update(ctx, "a", keep)
+		_, second := numbers.In(txn).Update(ctx, "a", keep)
+		return errors.Join(first, second)
+	}))
+	require.EqualValues(t, 7, lease())
+
+	_, err = numbers.Put(ctx, "a", 2)
+	require.NoError(t, err)
+	require.Zero(t, lease())
 }
 
 // displayed has a MarshalJSON that nothing decodes.

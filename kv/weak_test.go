@@ -2,6 +2,7 @@ package kv_test
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // replica is a Weak store without a cluster.
@@ -69,7 +71,9 @@ func TestAllConsistenciesHaveTheSameCalls(t *testing.T) {
 			_, err = m.Put(ctx, key, n)
 			require.NoError(t, err)
 		}
-		e, err := m.Update(ctx, "b", func(n int) (int, error) { return n + 10, nil })
+		_, err = m.Update(ctx, "b", keep)
+		require.Equal(t, c != kv.Strong, errors.Is(err, kv.ErrNoMerge) && errors.Is(err, machine.ErrNotApplied), err)
+		e, err := m.LastWriteWins().Update(ctx, "b", func(n int) (int, error) { return n + 10, nil })
 		require.NoError(t, err)
 		_, err = m.Delete(ctx, "a")
 		require.NoError(t, err)

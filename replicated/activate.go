@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/appversion"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -43,9 +44,9 @@ func activationError(version uint64, err error) error {
 	return fmt.Errorf("replicated: version %d may or may not be active, so activate it again: %w", version, err)
 }
 
-// activatedByHand is a state machine of Tenet whose new clusters begin with version 0,
-// although it shares entries.
-type activatedByHand interface{ ActivatedByHand(private.Key) }
+// activatedWhenFinal is a state machine of Tenet whose version changes only with Tenet's
+// own, so that one step ends an upgrade.
+type activatedWhenFinal interface{ ActivatedWhenFinal(private.Key) }
 
 func (n *Node) newActivator() *appversion.Activator {
 	c := appversion.ActivatorConfig{
@@ -58,8 +59,7 @@ func (n *Node) newActivator() *appversion.Activator {
 	}
 	// Other applications cannot tell which version is active, and their released builds
 	// may rely on a rollback until the first DoVersion.
-	_, byHand := n.app.(activatedByHand)
-	if rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 && !byHand {
+	if rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 {
 		c.IsUnused = func() bool { return !n.used.Load() }
 	}
 	return appversion.NewActivator(c)
@@ -72,5 +72,15 @@ func (n *Node) startActivator() {
 	}
 	if n.config.AutoActivate {
 		n.life.Go(func() { n.activator.Follow(n.life.Running()) })
+	} else if _, ok := n.app.(activatedWhenFinal); ok {
+		n.life.Go(n.activateWhenFinal)
+	}
+}
+
+func (n *Node) activateWhenFinal() {
+	select {
+	case <-sched.Case(n.rt, n.host.Internal(private.Key{}).Finalized()):
+		n.activator.Follow(n.life.Running())
+	case <-sched.Wait(n.rt, n.life.Stopped()):
 	}
 }

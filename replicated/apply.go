@@ -44,7 +44,6 @@ func (n application) Throttled() bool { return n.applier.Full() }
 func (n *Node) apply() {
 	peers := replay.NewPeers(n.rt, n.replayPeers())
 	n.checker.Connect(peers)
-	defer n.checker.Release()
 	fetched := n.fetcher.Run()
 	err := n.applier.Run(fetched)
 	if err == nil || errors.Is(err, replay.ErrStopped) {

@@ -36,7 +36,7 @@ func (n *Node) DoBatch(ctx context.Context, commands []string) []Result[string] 
 			return refuseAll(commands, err)
 		}
 		defer n.life.EndCall()
-		return doAll(ctx, n.session, commands)
+		return doFitting(ctx, n, commands, func(fitting []string) []Result[string] { return doAll(ctx, n.session, fitting) })
 	})
 	for _, r := range results {
 		n.host.Observe(begun, false, r.Err)
@@ -55,12 +55,16 @@ func (c *Client) DoBatch(ctx context.Context, commands []string) []Result[string
 		if err != nil {
 			return refuseAll(commands, err)
 		}
-		return doAll(ctx, s, commands)
+		return doFitting(ctx, c, commands, func(fitting []string) []Result[string] { return doAll(ctx, s, fitting) })
 	})
 }
 
 // DoBatch is like [Node.DoBatch], with the guarantees of [Term.Do] for each command.
 func (t *Term) DoBatch(ctx context.Context, commands []string) []Result[string] {
+	return doFitting(ctx, t.node, commands, func(fitting []string) []Result[string] { return t.doAll(ctx, fitting) })
+}
+
+func (t *Term) doAll(ctx context.Context, commands []string) []Result[string] {
 	begun := t.node.rt.Now()
 	results := make([]Result[string], len(commands))
 	err := t.term.DoAll(ctx, deadline.Of(ctx), commands, func(i int, result string, err error) {

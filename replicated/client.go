@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"net"
+	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/transport"
@@ -66,6 +68,9 @@ type Client struct {
 	config ClientConfig
 	tracer tracing.Tracer
 	remote *remote.Client
+	guard  *pinning.Guard
+	// lastNotFinal is when a node has last reported that its upgrade is not final, or nil.
+	lastNotFinal atomic.Pointer[time.Time]
 }
 
 // Dial connects to a cluster, given the addresses of some of its nodes. It
@@ -114,6 +119,7 @@ func newGuardedClient(guard *pinning.Guard, config ClientConfig, connections fin
 		rt:     rt,
 		config: config,
 		tracer: newClientTracer(rt, config),
+		guard:  guard,
 	}
 	c.remote = remote.New(c.rt, c.tracer, connections)
 	return c
@@ -127,6 +133,9 @@ func (c *Client) Do(ctx context.Context, command string) (_ string, err error) {
 		var end func(error)
 		ctx, end = c.tracer.Start(ctx, tracing.Span{Step: tracing.Do})
 		defer func() { end(err) }()
+	}
+	if command, err = fit(ctx, c, command); err != nil {
+		return "", err
 	}
 	s, err := c.remote.Session(ctx)
 	if err != nil {
@@ -146,6 +155,10 @@ func (c *Client) Do(ctx context.Context, command string) (_ string, err error) {
 // Once a node runs the query, the client waits for that node unless it fails, so
 // that a query that never returns does not hold up the other nodes too.
 func (c *Client) Query(ctx context.Context, question string) (string, error) {
+	question, err := fit(ctx, c, question)
+	if err != nil {
+		return "", err
+	}
 	return c.remote.Query(ctx, question)
 }
 

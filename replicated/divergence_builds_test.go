@@ -80,9 +80,9 @@ func encodedAs(text string) answer {
 	return typedAnswer(nil, func(int) (json.RawMessage, error) { return json.RawMessage(text), nil })
 }
 
-// untyped returns the bytes of another answer, as an application without Typed might.
+// untyped returns another answer without its first byte, as an application without Typed might.
 func untyped(a answer) answer {
-	return func(command string, n int) string { return strings.Clone(a(command, n)) }
+	return func(command string, n int) string { return a(command, n)[1:] }
 }
 
 // ownCodec is a codec of the application that happens to write JSON.

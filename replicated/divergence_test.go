@@ -26,7 +26,7 @@ func TestARollingDeployMayChangeTheFormOfAResult(t *testing.T) {
 		"the text of an error":      {rejecting(errBusy), rejecting(fmt.Errorf("try later: %w", errBusy))},
 		"a text without a sentinel": {rejecting(errors.New("no")), rejecting(errors.New("never"))},
 		"invalid UTF-8 in Go 1.27":  {encodedAs(`"a\ufffd"`), encodedAs("\"a\ufffd\"")},
-		"the same bytes, untyped":   {typedAnswer(nil, inOrder), untyped(typedAnswer(nil, inOrder))},
+		"fields, own codec":         {typedAnswer(ownCodec[jobReceipt]{}, inOrder), typedAnswer(ownCodec[reorderedReceipt]{}, reordered)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withBuilds(t, 3, func(_ *testing.T, b *builds) {
@@ -89,7 +89,6 @@ func TestAChangedResultIsUndoneByTheEarlierBuild(t *testing.T) {
 		"the outcome":           {first, rejecting(errBusy)},
 		"the sentinel":          {rejecting(errBusy), rejecting(errClosed)},
 		"a lost sentinel":       {rejecting(errBusy), rejecting(errors.New(errBusy.Error()))},
-		"fields, own codec":     {typedAnswer(ownCodec[jobReceipt]{}, inOrder), typedAnswer(ownCodec[reorderedReceipt]{}, reordered)},
 		"fields, untyped":       {untyped(first), untyped(typedAnswer(nil, reordered))},
 		"a text, untyped":       {untyped(rejecting(errors.New("no"))), untyped(rejecting(errors.New("never")))},
 	} {

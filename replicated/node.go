@@ -208,7 +208,7 @@ func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMac
 	if err != nil {
 		return nil, err
 	}
-	if err := private.PrepareState(app); err != nil {
+	if err := private.PrepareState(app, s.snapshots()); err != nil {
 		return nil, err
 	}
 	id, _ := s.host.GroupIdentity(group)

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"encoding/json"
 	"strings"
 
 	"github.com/tenet-go/tenet/machine"
@@ -31,4 +32,14 @@ func (n *Node) dropFirstEntry(snapshot machine.Blob) {
 func withRemedy(reason, remedy string) string {
 	const stored = `delete the application's database on this node, and run "tenet node repair"`
 	return strings.Replace(reason, stored, remedy, 1)
+}
+
+// resultOfRelease7 returns what Typed.Apply of that release has made of a value. Logs have
+// the hash of that text: see typedresult.Revised.
+func resultOfRelease7[R any](value R) string {
+	encoded, err := json.Marshal(&value)
+	if err != nil {
+		return resultUnencodable
+	}
+	return resultValue + string(encoded)
 }

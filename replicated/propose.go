@@ -83,6 +83,9 @@ func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
 		return "", fmt.Errorf("%w: %w", ErrNotApplied, err)
 	}
 	defer n.life.EndCall()
+	if command, err = fit(ctx, n, command); err != nil {
+		return "", err
+	}
 	return n.session.Do(ctx, deadline.Of(ctx), command)
 }
 
@@ -106,6 +109,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Replica:       replica,
 		Runs:          n.runs,
 		Shares:        n.sharedSince != 0,
+		IsFinal:       n.host.IsFinal,
 		Trace:         n.applySpans(),
 		Prepare:       n.prepareEntries,
 		Check:         n.checkResults,

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/peerversion"
+	"github.com/tenet-go/tenet/internal/selftest/release7"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -118,10 +119,13 @@ func TestAClientsConnectionHasTheFormOfItsVersion(t *testing.T) {
 
 func TestAConnectionBetweenNodesHasTheFormOfItsVersion(t *testing.T) {
 	withBothVersions(t, func(t *testing.T, s sums, version uint16, isRelease7 bool) {
-		first := s.config(1, 1, 2)
+		first, second := s.config(1, 1, 2), s.config(2, 1, 2)
+		s.close(s.start(first), s.start(second))
+		release7.Backdate(t, first.Folder)
+		release7.Backdate(t, second.Folder)
 		wire := &tap{Network: first.Network, version: version}
 		first.Network = wire
-		nodes := []*replicated.Node{s.start(first), s.start(s.config(2, 1, 2))}
+		nodes := []*replicated.Node{s.start(first), s.start(second)}
 		defer s.close(nodes...)
 		s.add(nodes[0], "1", "1")
 		time.Sleep(10 * time.Second) // virtual

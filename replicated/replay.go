@@ -71,6 +71,7 @@ func (s *Server) openJournal(n *Node, snapshot uint64) error {
 		Strict:     n.config.StrictReplay,
 		Tolerant:   n.config.TolerateDivergence,
 		Journal:    n.journal,
+		IsFinal:    n.host.IsFinal,
 		Runs:       n.runs,
 		Suspend:    n.applier.Suspend,
 	})
@@ -119,6 +120,7 @@ func (n *Node) replayPeers() replay.PeersConfig {
 		Inquirer:  n.comparison,
 		View:      n.views.Current,
 		Connected: n.connected,
+		IsFinal:   n.host.IsFinal,
 		Stopped:   n.group.Stopped(),
 	}
 }
@@ -138,6 +140,11 @@ func (n *Node) checkResults(results applier.Results) error {
 	}
 	if contradiction, ok := errors.AsType[*replay.Contradiction](err); ok {
 		return applierOwner{n}.report(n.divergedAt(contradiction.Index))
+	}
+	if revival, ok := errors.AsType[*replay.Revival](err); ok {
+		return applierOwner{n}.report(fmt.Errorf("replicated: %w in group %d: %w, so the node has stopped and stored nothing of it; "+
+			`start the earlier build of the application, and run "tenet node compact" before you deploy this one; see %s`,
+			ErrReplayDiffers, n.number, revival, replay.Manual))
 	}
 	if difference, ok := errors.AsType[*replay.Difference](err); ok {
 		return applierOwner{n}.report(fmt.Errorf("replicated: %w in group %d: %w; "+

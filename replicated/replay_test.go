@@ -316,9 +316,7 @@ func TestARejectedCommandHasNoEffectInALaterBuild(t *testing.T) {
 		b.stopAll()
 
 		b.start(1, new(copyingQueue))
-		s := b.serves(1, 2)
-		require.EqualValues(t, firstJobIndex, s.ReplayDiffers)
-		require.Contains(t, strings.Join(s.Problems(), "\n"), "has taken effect, although its caller was told")
+		b.allServe(1)
 	})
 }
 

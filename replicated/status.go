@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/finality"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/peers"
@@ -64,6 +65,9 @@ type Status struct {
 	// the active version, which the log requires of all members. See Node.Activate.
 	Version         uint64 `json:"version"`
 	RequiredVersion uint64 `json:"required_version"`
+	// FinalizationDue says what waits for [Finalize]. It is "" in a new cluster, and once an
+	// upgrade of Tenet is final. It is none of Status.Problems.
+	FinalizationDue string `json:"finalization_due,omitempty"`
 	// SharesEntries means that the commands of this node and its clients may share log
 	// entries. See [rsm.EntrySharer].
 	SharesEntries bool `json:"shares_entries,omitempty"`
@@ -211,6 +215,9 @@ func (n *Node) Status() (Status, error) {
 	n.describeClocks(&s)
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
 	s.Requests = n.host.Requests()
+	if !n.host.IsFinal() {
+		s.FinalizationDue = finality.Due
+	}
 	n.describeLateness(&s)
 	return s, err
 }

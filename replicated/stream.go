@@ -47,7 +47,7 @@ type Streamer interface {
 
 // Stream returns a new stream of commands. [Node.Close] waits for those that it has.
 func (n *Node) Stream() *Stream[string, string] {
-	return untypedStream(session.NewStream(n.rt, session.StreamConfig{
+	return untypedStream(n, session.NewStream(n.rt, session.StreamConfig{
 		Session: func(context.Context) (*session.Batcher, error) { return n.session, nil },
 		Begin:   n.life.BeginCall,
 		End:     n.life.EndCall,
@@ -57,21 +57,25 @@ func (n *Node) Stream() *Stream[string, string] {
 
 // Stream is like [Node.Stream], but [Client.Close] does not wait for it.
 func (c *Client) Stream() *Stream[string, string] {
-	return untypedStream(session.NewStream(c.rt, session.StreamConfig{Session: c.remote.Session}))
+	return untypedStream(c, session.NewStream(c.rt, session.StreamConfig{Session: c.remote.Session}))
 }
 
-func untypedStream(ordered *session.Stream) *Stream[string, string] {
+func untypedStream(to upgraded, ordered *session.Stream) *Stream[string, string] {
 	return &Stream[string, string]{
 		ordered: ordered,
-		encode:  func(_ context.Context, command string) (string, error) { return command, nil },
+		encode:  func(ctx context.Context, command string) (string, error) { return fit(ctx, to, command) },
 		decode:  func(result string, err error) (string, error) { return result, err },
 	}
 }
 
 // Stream returns a new stream at to, whose futures have the errors of [Typed.Do].
 func (t Typed[C, R]) Stream(to Streamer) *Stream[C, R] {
+	untyped := to.Stream()
 	encode := func(ctx context.Context, command C) (string, error) {
 		encoded, err := t.Encode(command)
+		if err == nil {
+			encoded, err = untyped.encode(ctx, encoded)
+		}
 		if err != nil || t.Version == nil {
 			return encoded, err
 		}
@@ -82,7 +86,7 @@ func (t Typed[C, R]) Stream(to Streamer) *Stream[C, R] {
 		}
 		return encoded, nil
 	}
-	return &Stream[C, R]{ordered: to.Stream().ordered, encode: encode, decode: t.decode}
+	return &Stream[C, R]{ordered: untyped.ordered, encode: encode, decode: t.decode}
 }
 
 // Submit appends a command to the stream. It waits only while the window is full, which

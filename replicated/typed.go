@@ -2,14 +2,13 @@ package replicated
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"strconv"
-	"strings"
 
+	"github.com/tenet-go/tenet/internal/codec"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/rsm"
@@ -30,7 +29,10 @@ type Doer interface {
 
 // Typed describes an application's commands of type C and their results of type
 // R, or its queries and their results. Callers and the application use the same
-// value. The zero value encodes both types as JSON.
+// value. The zero value encodes both types as JSON. A value arrives as it was sent, or
+// the call fails: see [docs/build/values.md].
+//
+// [docs/build/values.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/values.md
 type Typed[C, R any] struct {
 	// Commands and Results replace JSON. By default, a command with an unknown
 	// field is undecodable, because ignoring the field would change its meaning.
@@ -57,7 +59,7 @@ type Decoder[C any] func(encoded string) (C, error)
 // the default codec. convert returns the command that has the same effect today.
 func FromJSON[F, C any](convert func(F) C) Decoder[C] {
 	return func(encoded string) (none C, _ error) {
-		former, err := strictJSON[F]{}.Decode(encoded)
+		former, err := codec.Decode[F](encoded, codec.Command)
 		if err != nil {
 			return none, err
 		}
@@ -83,13 +85,11 @@ func (e *RejectedError) Unwrap() error { return e.Err }
 // It fails one call, whereas an [UndecodableError] stops the node.
 var ErrUndecodable = errors.New("the application cannot decode the command: check that it has the caller's type and codec, and set Typed.Version for new commands")
 
-// The first byte of a result. A codec's error is not part of the result, because
-// its text may differ between builds.
+// The first byte of a result.
 const (
 	resultValue       = typedresult.Value
 	resultRejected    = typedresult.Rejected
-	resultUndecodable = undecoded.Result
-	resultUnencodable = "#"
+	resultUnencodable = typedresult.Unencodable
 )
 
 // Do applies a command at to, and returns its result. An error is either a
@@ -136,6 +136,7 @@ func (t Typed[C, R]) decode(result string, err error) (none R, _ error) {
 	if err != nil {
 		return none, err
 	}
+	result = typedresult.Current(result)
 	switch tag := result[:min(len(result), 1)]; {
 	case tag == resultValue:
 		var value R
@@ -149,10 +150,12 @@ func (t Typed[C, R]) decode(result string, err error) (none R, _ error) {
 			rejected.Err = t.sentinel(func(e error) bool { return e.Error() == text })
 			return none, rejected
 		}
-	case result == resultUndecodable:
+	case undecoded.WithoutComplaint(result) == undecoded.Result:
 		return none, fmt.Errorf("replicated: %w", outcome.NotApplied(ErrUndecodable))
 	case result == resultUnencodable:
 		err = errors.New("the application could not encode it")
+	case tag == resultUnencodable:
+		err = fmt.Errorf("the application could not encode it: %s", result[1:])
 	}
 	if err == nil {
 		err = fmt.Errorf("it begins with %.20q, expected a result of Typed.Apply", result)
@@ -166,19 +169,17 @@ func (t Typed[C, R]) decode(result string, err error) (none R, _ error) {
 // build has executed that command, the node stops: see [UndecodableError]. For
 // that, the application must return the result unchanged.
 //
-// A command that could not be decoded at first is skipped in every replay too,
-// even by a build that can decode it, because its caller got ErrUndecodable. If
-// the application passes a copy of the command, as after unpacking it, such a
-// build executes it, and the node reports a changed result.
+// A replay leaves out a command that could not be decoded at first, even in a build
+// that can decode it, because its caller got ErrUndecodable. So change the state only
+// within f.
 //
 // If the application returns the result unchanged, replicas and replays compare
 // JSON without the order of its fields, and a rejection only by the first of
-// Errors that it matches. The values of another codec are compared as bytes.
+// Errors that it matches.
 func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
 	c, err := t.decodeCommand(command)
 	if err != nil {
-		undecoded.Note(command, err)
-		return resultUndecodable
+		return undecoded.Because(err.Error())
 	}
 	value, err := f(c)
 	if err != nil {
@@ -186,27 +187,29 @@ func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
 		if sentinel := t.matching(err); sentinel != nil {
 			text = sentinel.Error()
 		}
-		result := resultRejected + strconv.QuoteToASCII(text) + err.Error()
-		typedresult.Note(result)
-		return result
+		return resultRejected + strconv.QuoteToASCII(text) + err.Error()
 	}
-	encoded, err := t.results().Encode(value)
-	if err != nil {
-		return resultUnencodable
+	return t.encodeResult(value)
+}
+
+func (t Typed[C, R]) encodeResult(value R) string {
+	results := t.results()
+	encoded, err := results.Encode(value)
+	_, isDefault := results.(defaultCodec[R])
+	switch {
+	case err != nil && !isDefault:
+		return resultUnencodable // the error's text may differ between builds
+	case err != nil:
+		return typedresult.Revised(resultOfRelease7(value), resultUnencodable+err.Error())
+	case isDefault && codec.IsMarked(encoded):
+		return typedresult.Revised(resultOfRelease7(value), resultValue+encoded)
+	default:
+		return resultValue + encoded
 	}
-	result := resultValue + encoded
-	// In the output of another codec, the order of fields may have a meaning.
-	if t.Results == nil {
-		typedresult.Note(result)
-	}
-	return result
 }
 
 // decodeCommand returns the error of the current codec if no decoder accepts the command.
-func (t Typed[C, R]) decodeCommand(command string) (none C, _ error) {
-	if undecoded.IsRejected(command) {
-		return none, undecoded.ErrRejected
-	}
+func (t Typed[C, R]) decodeCommand(command string) (C, error) {
 	c, err := t.commands().Decode(command)
 	if err == nil {
 		return c, nil
@@ -251,43 +254,33 @@ func (t Typed[C, R]) sentinel(is func(error) bool) error {
 	return nil
 }
 
+// keyCodec is kv.JSON, which a user may have chosen to ignore unknown fields.
+type keyCodec interface{ IsDefault(private.Key, any) bool }
+
+func isKeyCodec(c any) bool {
+	key, ok := c.(keyCodec)
+	return ok && key.IsDefault(private.Key{}, c)
+}
+
 func (t Typed[C, R]) commands() Codec[C] {
-	if t.Commands == nil {
-		return strictJSON[C]{}
+	switch {
+	case t.Commands == nil:
+		return defaultCodec[C]{codec.Command}
+	case isKeyCodec(t.Commands):
+		return defaultCodec[C]{codec.LenientCommand}
+	default:
+		return t.Commands
 	}
-	return t.Commands
 }
 
 func (t Typed[C, R]) results() Codec[R] {
-	if t.Results == nil {
-		return plainJSON[R]{}
+	if t.Results == nil || isKeyCodec(t.Results) {
+		return defaultCodec[R]{codec.Result}
 	}
 	return t.Results
 }
 
-type plainJSON[T any] struct{}
+type defaultCodec[T any] struct{ use codec.Use }
 
-func (plainJSON[T]) Encode(value T) (string, error) {
-	b, err := json.Marshal(&value) // a pointer has all methods, as in Decode
-	return string(b), err
-}
-
-func (plainJSON[T]) Decode(s string) (value T, err error) {
-	err = json.Unmarshal([]byte(s), &value)
-	return value, err
-}
-
-// strictJSON rejects unknown fields.
-type strictJSON[T any] struct{ plainJSON[T] }
-
-func (strictJSON[T]) Decode(s string) (value T, err error) {
-	d := json.NewDecoder(strings.NewReader(s))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&value); err != nil {
-		return value, err
-	}
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return value, errors.New("data follows the JSON value")
-	}
-	return value, nil
-}
+func (c defaultCodec[T]) Encode(value T) (string, error) { return codec.Encode(value, c.use) }
+func (c defaultCodec[T]) Decode(s string) (T, error)     { return codec.Decode[T](s, c.use) }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
@@ -93,7 +94,8 @@ func (decimal) Encode(v float64) (string, error) { return fmt.Sprint(v), nil }
 func (decimal) Decode(s string) (float64, error) { return strconv.ParseFloat(s, 64) }
 
 func TestTypedErrors(t *testing.T) {
-	typed := replicated.Typed[float64, float64]{Errors: []error{errOverdrawn}}
+	finite := ownCodec[float64]{} // unlike the default, it refuses NaN
+	typed := replicated.Typed[float64, float64]{Commands: finite, Results: finite, Errors: []error{errOverdrawn}}
 	root := func(v float64) (float64, error) { return math.Sqrt(v), nil }
 	failing := func(err error) func(string) string {
 		return func(c string) string { return typed.Apply(c, func(float64) (float64, error) { return 0, err }) }
@@ -140,6 +142,6 @@ func TestTypedBatchStopsAtALocalFailure(t *testing.T) {
 	batch[3].Command = "{"
 	require.ErrorIs(t, bookings.ApplyBatch(batch, func(index uint64, b Booking) (int, error) { return b.Amount, errs[index] }), io.ErrShortWrite)
 	for i, want := range map[int]string{0: "=7", 1: `!"overdrawn"overdrawn`, 2: `!""no`, 3: "?", 5: ""} {
-		require.Equal(t, want, batch[i].Result, "results are stored, so their format is fixed")
+		require.Equal(t, want, undecoded.WithoutComplaint(batch[i].Result), "results are stored, so their format is fixed")
 	}
 }

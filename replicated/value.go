@@ -7,8 +7,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/codec"
 	"github.com/tenet-go/tenet/internal/private"
-	"github.com/tenet-go/tenet/replicated/internal/plain"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -22,13 +22,13 @@ import (
 // and names each field that a snapshot would lose.
 //
 // A snapshot is JSON, with the names of the json tags. Unlike encoding/json, it
-// preserves invalid UTF-8, NaN, the difference between nil and empty, and
-// pointers and maps that are shared. It omits fields that are zero, so an earlier
-// build can read it until a command sets a new field.
+// preserves invalid UTF-8, NaN, every year, the difference between nil and empty,
+// and pointers, maps and slices that are shared. It omits fields that are zero, so an
+// earlier build can read it until a command sets a new field.
 //
 // A snapshot fails if the value has a cycle, a pointer to a field or an element,
 // or a time in a named zone other than UTC and Local. The node reports that, and
-// keeps its log. Slices that share an array are restored as separate copies.
+// keeps its log.
 //
 // See [docs/build/state.md] for the cost, and for how to change T.
 //
@@ -43,13 +43,15 @@ type Value[T any] struct {
 	// tried in order, and only if a snapshot fails to decode as T. See [FromValue].
 	// An earlier build may be unable to read the snapshots of the converted state.
 	Former []Decoder[T]
+
+	snapshots private.Snapshots
 }
 
 // FromValue returns a decoder for [Value.Former]. It reads a snapshot as a
 // Value[F] would, and converts the state.
 func FromValue[F, T any](convert func(F) T) Decoder[T] {
 	return func(snapshot string) (none T, _ error) {
-		former, err := plain.Decode[F](snapshot)
+		former, err := codec.DecodeState[F](snapshot)
 		if err != nil {
 			return none, err
 		}
@@ -59,11 +61,17 @@ func FromValue[F, T any](convert func(F) T) Decoder[T] {
 
 // Snapshot implements [rsm.StateMachine]. It encodes State before it returns,
 // so commands wait for a time that is proportional to the state's size.
-func (v *Value[T]) Snapshot() io.WriterTo { return encodedState(plain.Encode(&v.State)) }
+func (v *Value[T]) Snapshot() io.WriterTo {
+	limits := codec.Limits{
+		ForRelease7:  v.snapshots.Final != nil && !v.snapshots.Final.Load(),
+		CopiesSlices: v.snapshots.SameBytes,
+	}
+	return encodedState(codec.EncodeState(&v.State, limits))
+}
 
 // Digest implements [rsm.Digester]. A build that reorders the fields of T, or
 // adds fields that are still empty, has the same digest.
-func (v *Value[T]) Digest() io.WriterTo { return encodedState(plain.Digest(&v.State)) }
+func (v *Value[T]) Digest() io.WriterTo { return encodedState(codec.Digest(&v.State)) }
 
 func encodedState(encoded []byte, err error) io.WriterTo {
 	if err != nil {
@@ -89,14 +97,14 @@ func (v *Value[T]) Restore(r io.Reader) error {
 }
 
 func (v *Value[T]) decode(snapshot string) (T, error) {
-	state, err := plain.Decode[T](snapshot)
+	state, err := codec.DecodeState[T](snapshot)
 	if err == nil {
 		return state, nil
 	}
 	for i, decode := range v.Former {
 		converted, formerErr := decode(snapshot)
 		if formerErr == nil {
-			plain.MakeMaps(&converted)
+			codec.MakeMaps(&converted)
 			return converted, nil
 		}
 		err = fmt.Errorf("%w; Former[%d]: %w", err, i, formerErr)
@@ -105,11 +113,12 @@ func (v *Value[T]) decode(snapshot string) (T, error) {
 }
 
 // PrepareState is for Tenet's own use. A node calls it when it starts.
-func (v *Value[T]) PrepareState(private.Key) error {
+func (v *Value[T]) PrepareState(_ private.Key, snapshots private.Snapshots) error {
 	if v == nil {
 		return errors.New("replicated: the application embeds a nil *Value: embed Value without a pointer")
 	}
-	if err := plain.Prepare(&v.State); err != nil {
+	v.snapshots = snapshots
+	if err := codec.PrepareState(&v.State); err != nil {
 		return fmt.Errorf("replicated: cannot use the application's Value: %w", err)
 	}
 	return nil

@@ -47,7 +47,7 @@ func restoredState[T any](t require.TestingT, snapshot string) T {
 }
 
 func startError[T any](state T) error {
-	return private.PrepareState(&replicated.Value[T]{State: state})
+	return private.PrepareState(&replicated.Value[T]{State: state}, private.Snapshots{})
 }
 
 func snapshotError[T any](state T) error {
@@ -147,7 +147,7 @@ func TestValueRefusesAtStart(t *testing.T) {
 		"State.F is not zero at the start":                         startError(oneField[int]{10}),
 		"State.F.F is not zero at the start":                       startError(oneField[oneField[[]int]]{oneField[[]int]{[]int{}}}),
 		"State is not zero at the start":                           startError(map[string]int{"ann": 1}),
-		"embeds a nil *Value":                                      private.PrepareState(struct{ *replicated.Value[int] }{}),
+		"embeds a nil *Value":                                      private.PrepareState(struct{ *replicated.Value[int] }{}, private.Snapshots{}),
 	} {
 		require.ErrorContains(t, err, want)
 	}
@@ -251,7 +251,6 @@ func TestValueFailsASnapshotThatWouldLoseData(t *testing.T) {
 		"State.Next.Next: the value contains itself":        snapshotError(cycle),
 		"a pointer points to a field or an element":         snapshotError(indexed{jobs, &jobs[1]}),
 		`State["a"]: the time is in the zone Europe/Berlin`: snapshotError(map[string]time.Time{"a": berlin}),
-		"store such a time as an integer":                   snapshotError(time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC)),
 		"cannot read what its marshaler wrote":              snapshotError(oneField[shade]{2}),
 		`reads "none" as another value`:                     snapshotError(oneField[shade]{3}),
 		`the key "none" would be another`:                   snapshotError(map[shade]int{3: 1}),
@@ -264,13 +263,13 @@ func TestValueFailsASnapshotThatWouldLoseData(t *testing.T) {
 
 func TestValueRestoresTheDeepestSnapshot(t *testing.T) {
 	var deepest *chain
-	for range 4999 { // a pointer and a struct are a level each, and so is the last nil
+	for range 14999 { // a pointer and a struct are a level each, and so is the last nil
 		deepest = &chain{Next: deepest}
 	}
 	snapshot := snapshotOfState(t, deepest)
 	require.NoError(t, restoreError[*chain](snapshot))
-	require.ErrorContains(t, snapshotError(&chain{Next: deepest}), "nested more than 10000 levels")
-	assert.ErrorContains(t, restoreError[*chain](`{"Next":{"Next":`+snapshot+"}}"), "nested more than 10000 levels")
+	require.ErrorContains(t, snapshotError(&chain{Next: deepest}), "nested more than 30000 levels")
+	assert.ErrorContains(t, restoreError[*chain](`{"Next":{"Next":`+snapshot+"}}"), "nested more than 30000 levels")
 }
 
 func TestValueRefusesASnapshotThatItWouldChange(t *testing.T) {

@@ -34,7 +34,6 @@ func newStateMachine(n *Node, app rsm.StateMachine) *stateMachine {
 
 // Apply applies a command. An error stops the node.
 func (m *stateMachine) Apply(index uint64, command string) (result string, err error) {
-	mark := undecoded.Now()
 	if m.batcher == nil {
 		err = m.calls.Run("Apply", func() error {
 			result = m.app.Apply(index, command)
@@ -48,8 +47,8 @@ func (m *stateMachine) Apply(index uint64, command string) (result string, err e
 	if err != nil {
 		return "", running.WithStack(err)
 	}
-	if mark.Failed(result) {
-		return result, m.n.decoding.skip(index, mark.Reason(command))
+	if complaint, ok := undecoded.Complaint(result); ok {
+		return undecoded.Result, m.n.decoding.skip(index, complaint)
 	}
 	m.n.decoding.decoded(index)
 	return result, nil
@@ -61,7 +60,7 @@ func (m *stateMachine) Query(query string) (result format.Result) {
 		return format.Result{Status: format.NoQuerier}
 	}
 	err := m.calls.Run("Query", func() error {
-		result.Text = m.querier.Query(query)
+		result.Text = undecoded.WithoutComplaint(m.querier.Query(query))
 		return nil
 	})
 	if m.notePanic(err) {

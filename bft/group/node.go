@@ -161,7 +161,7 @@ func newNode(app rsm.StateMachine, c *Config) (*Node, machine.Protocol, error) {
 	if _, persistent := app.(rsm.Persistent); persistent || app == nil {
 		wrong = append(wrong, errors.New("bft: the state machine is nil or an rsm.Persistent, expected one that keeps its state in memory"))
 	}
-	wrong = append(wrong, private.PrepareState(app))
+	wrong = append(wrong, private.PrepareState(app, private.Snapshots{SameBytes: true}))
 	if c.Timeout = cmp.Or(c.Timeout, 500*time.Millisecond); c.Timeout < time.Millisecond || c.Timeout > time.Hour {
 		wrong = append(wrong, fmt.Errorf("bft: Timeout is %v, expected 0 or 1ms to 1h", c.Timeout))
 	}

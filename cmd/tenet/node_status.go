@@ -208,5 +208,12 @@ func writeNodes(w io.Writer, answers []nodeStatus) error {
 			fmt.Fprintf(w, "node %d: %s\n", a.Status.ID, problem)
 		}
 	}
+	// This is no problem, and the same at all nodes.
+	for _, a := range answers {
+		if a.Status != nil && a.Status.FinalizationDue != "" {
+			fmt.Fprintln(w, "note:", a.Status.FinalizationDue)
+			break
+		}
+	}
 	return nil
 }

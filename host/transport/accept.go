@@ -52,7 +52,7 @@ func (t *Transport) welcome(raw net.Conn) {
 		t.handshakeFailed(host, err)
 		return
 	}
-	version, refused := t.judge(conn, theirs, t.versions.on(raw), isNode)
+	version, refused := t.judge(conn, theirs, t.offerOn(raw, theirs.purpose), isNode)
 	if refused != nil {
 		t.refusals.report(t.config.Logger, host, theirs.from, refused)
 		response := t.response(theirs, 0, refused)

@@ -286,7 +286,7 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, 
 		expects = h.DirectoryOf(p.id)
 	}
 	return greet(ctx, raw, c.TLS, &hello{
-		versions: p.t.versions.on(raw), purpose: why, from: c.Self, to: p.id, folder: c.Folder, cluster: c.Cluster, origin: c.Origin,
+		versions: p.t.offerOn(raw, why), purpose: why, from: c.Self, to: p.id, folder: c.Folder, cluster: c.Cluster, origin: c.Origin,
 		settings: c.Settings, shared: c.Shared, address: p.t.lookUp(c.Self), expects: expects,
 		introduction: p.t.introduction(p.id),
 	})

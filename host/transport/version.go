@@ -42,6 +42,25 @@ func (v versions) on(raw net.Conn) versions {
 	return v
 }
 
+// finalizer is a Handler whose cluster may have ended its upgrade from release 7.
+type finalizer interface{ IsFinal() bool }
+
+// offerOn returns the versions to offer on a connection for some purpose. Clients of release 7
+// stay welcome, since they store nothing.
+func (t *Transport) offerOn(raw net.Conn, why purpose) versions {
+	v := t.versions
+	if h, ok := t.config.Handler.(finalizer); ok && why != forClient && h.IsFinal() {
+		v.least = peerversion.Final
+	}
+	return v.on(raw)
+}
+
+// refuseRelease7 is for a node of that release in a cluster whose upgrade is final.
+func refuseRelease7(older, newer string) *RefusedError {
+	return refuse(NoCommonVersion, "%s runs release 7 of Tenet, but the cluster of %s was created with a later release, or has finalized its upgrade: "+
+		"upgrade the node", older, newer)
+}
+
 // refuseOldRelease is for a program of release 6 or earlier. That program logs
 // the text too, so the text names both ends.
 func refuseOldRelease(older string, olderVersions versions, newer string, newerVersions versions) *RefusedError {
@@ -65,6 +84,9 @@ func (t *Transport) refuseVersions(theirs *hello, offered versions) *RefusedErro
 	if theirs.versions.most < oldestVersion {
 		return refuseOldRelease(theirs.sender(), theirs.versions, self, offered)
 	}
+	if theirs.versions.most == oldestVersion && offered.least == peerversion.Final {
+		return refuseRelease7(theirs.sender(), self)
+	}
 	return refuse(NoCommonVersion, "%s supports %v, but the connecting program supports %v", self, offered, theirs.versions)
 }
 
@@ -80,6 +102,9 @@ func refusalIn(response, request *hello) *RefusedError {
 	// An old release knows nothing of the ways to upgrade.
 	if response.versions.most < oldestVersion {
 		return refuseOldRelease(response.sender(), response.versions, request.sender(), request.versions)
+	}
+	if response.versions.most == oldestVersion && request.versions.least == peerversion.Final {
+		return refuseRelease7(response.sender(), request.sender())
 	}
 	return &RefusedError{response.refusal, response.text}
 }

@@ -5,6 +5,7 @@ package hostapi
 import (
 	"context"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
@@ -81,6 +82,10 @@ type Host interface {
 	// ClientVersion returns the transport's protocol version on a connection, during the
 	// call of the function that Host.Serve has registered.
 	ClientVersion(net.Conn) uint16
+
+	// Final is the flag behind Host.IsFinal, and Finalized is closed when that is set.
+	Final() *atomic.Bool
+	Finalized() <-chan struct{}
 
 	// Fail stops the host with an error.
 	Fail(err error)

@@ -10,6 +10,9 @@ const (
 	// replicated has a tag of its own. Release 7 has the version before it.
 	Notifications = 7
 
+	// Final is the lowest version of a peer, once the upgrade from release 7 is final.
+	Final = Notifications
+
 	// Latest is the highest version that this build speaks.
 	Latest = Notifications
 )

@@ -157,6 +157,22 @@ func (g *Guard) DialVersion(ctx context.Context, address, kind string) (net.Conn
 	return conn, responder.Version, nil
 }
 
+// IsFinal reports whether the upgrade of the client's cluster is final. Unless the Guard
+// knows that already, it asks the node at an address.
+func (g *Guard) IsFinal(ctx context.Context, address string) (bool, error) {
+	if own := g.cluster(); own != nil && own.Final {
+		return true, nil
+	}
+	r, err := g.fetch(ctx, address)
+	if err != nil {
+		return false, err
+	}
+	if !g.stays(r) {
+		return false, ErrStranger
+	}
+	return r.Final, nil
+}
+
 func (g *Guard) handshake(ctx context.Context, address, kind string) (net.Conn, transport.Responder, error) {
 	c := &g.config
 	return transport.DialResponder(ctx, private.Key{}, c.Network, address, c.Cluster, kind, c.TLS)

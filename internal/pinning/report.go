@@ -42,6 +42,8 @@ type Report struct {
 	Directories map[machine.NodeID]string `json:"directories"`
 	// Members has the addresses of the node and its current peers.
 	Members []string `json:"members"`
+	// Final is host.Host.IsFinal.
+	Final bool `json:"final,omitempty"`
 }
 
 // Send writes the report to a client, and closes the connection.
@@ -111,5 +113,6 @@ func (r Report) with(other Report) Report {
 	all := maps.Clone(r.Directories)
 	maps.Copy(all, other.Directories)
 	other.Directories = all
+	other.Final = other.Final || r.Final // that never ends
 	return other
 }

@@ -11,7 +11,15 @@ const (
 	Value = "="
 	// Rejected precedes the quoted text of the sentinel error, and the message.
 	Rejected = "!"
+	// Unencodable precedes the reason why the value could not be encoded.
+	Unencodable = "#"
 )
+
+// IsDecoded reports whether a result may be that of a command which Typed has decoded.
+func IsDecoded(result string) bool {
+	result = Compared(result)
+	return strings.HasPrefix(result, Value) || strings.HasPrefix(result, Rejected+`"`) || result == Unencodable
+}
 
 // Package json writes U+FFFD for each byte of a string that is not UTF-8. Go 1.27 writes the
 // character itself. Release 7 may have been built with the package of Go 1.26, which writes an
@@ -21,9 +29,9 @@ const (
 	escapedReplacement = `\ufffd`
 )
 
-// HasVariants reports whether another text may have the meaning of this one. That is so
+// hasVariants reports whether another text may have the meaning of this one. That is so
 // for a value with fields to reorder, or with a character that has two spellings.
-func HasVariants(result string) bool {
+func hasVariants(result string) bool {
 	if strings.HasPrefix(result, Value) {
 		return strings.Contains(result, "{") || strings.Contains(result, replacement) || strings.Contains(result, escapedReplacement)
 	}
@@ -31,14 +39,17 @@ func HasVariants(result string) bool {
 }
 
 // Meaning hashes what replicas must agree on in a result of Typed. Nodes store and
-// exchange this hash, so it must never change. Any text has one.
-func Meaning(result string) uint64 {
-	if result == "" {
-		return 0
+// exchange this hash, so it must never change. It returns false if only the same bytes have
+// the same meaning.
+func Meaning(result string) (_ uint64, ok bool) {
+	if !hasVariants(result) {
+		return 0, false
 	}
 	// The first value of a rejection is its sentinel, so the message is left out.
 	s := scanner{rest: result[1:]}
-	return combine(uint64(result[0]), s.value(0))
+	hash := combine(uint64(result[0]), s.value(0))
+	// Text after a value is not from the default codec, and the hash would not cover it.
+	return hash, s.rest == "" || strings.HasPrefix(result, Rejected)
 }
 
 // maxDepth bounds the recursion. It is the depth that encoding/json can decode. Deeper

@@ -1,102 +1,59 @@
 // Package typedresult lets a node compare the results of replicated.Typed by their
 // meaning: a JSON value without the order of its fields, and a rejection by its
-// sentinel error.
-//
-// The text of a result cannot show that it is one of Typed. Any application may return
-// the same text, and a mark in it would be a difference for earlier releases. So
-// Typed.Apply notes the address of each result here, and the node that has called the
-// application looks it up.
+// sentinel error. Only the text of a result decides whether it is one of those.
 package typedresult
 
 import (
-	"sync"
-	"sync/atomic"
-	"unsafe"
+	"strconv"
+	"strings"
+
+	"github.com/tenet-go/tenet/internal/undecoded"
 )
 
-// kept is how many addresses the process keeps: those of 64 full batches.
-const kept = 1 << 16
+// revisedMark begins a result whose value release 7 has changed or refused. Logs have the
+// hash of that release's text, and its nodes may be peers. So the result has both texts:
+// the mark, the length of the former text, a colon, the former text, and the current one.
+const revisedMark = "%tenet-result%"
 
-var (
-	// count is the number of notes so far. It changes with mu held, so that a goroutine
-	// that was paused cannot overwrite a note of the ring's next turn.
-	count atomic.Uint64
-	mu    sync.Mutex
-	// latest has no pointers, so it keeps no result in memory.
-	latest [kept]atomic.Uintptr
-)
+// Revised returns a result that callers read as current, and that replicas compare as former.
+func Revised(former, current string) string {
+	return revisedMark + strconv.Itoa(len(former)) + ":" + former + current
+}
 
-// Note records that a result is a rejection, or a value in the default encoding.
-func Note(result string) {
-	if !HasVariants(result) {
-		return
+// split is the inverse of Revised. Any other result is both texts.
+func split(result string) (former, current string) {
+	rest, isRevised := strings.CutPrefix(result, revisedMark)
+	if !isRevised {
+		return result, result
 	}
-	mu.Lock()
-	defer mu.Unlock()
-	latest[count.Load()%kept].Store(addressOf(result))
-	count.Add(1)
-}
-
-// addressOf identifies a string. The address is only compared.
-func addressOf(text string) uintptr { return uintptr(unsafe.Pointer(unsafe.StringData(text))) }
-
-// Mark is a point in the sequence of notes.
-type Mark uint64
-
-// Now returns the mark that precedes all later notes. Take it before calling the
-// application.
-func Now() Mark { return Mark(count.Load()) }
-
-// Notes are those between two marks.
-type Notes struct {
-	begin, length uint64
-	// next is the offset at which a search begins. Results are usually looked up in the
-	// order of their notes.
-	next uint64
-}
-
-// Since returns the notes from the mark until now.
-func (m Mark) Since() Notes { return Notes{begin: uint64(m), length: count.Load() - uint64(m)} }
-
-// Empty reports whether there are no notes.
-func (n *Notes) Empty() bool { return n.length == 0 }
-
-// Has reports whether a result is among the notes. A copy of it is not.
-//
-// If other goroutines have overwritten the notes, the text alone decides. Overlooking
-// another order of fields does less harm than stopping a healthy node.
-func (n *Notes) Has(result string) bool {
-	if n.Empty() || !HasVariants(result) {
-		return false
+	digits, texts, _ := strings.Cut(rest, ":")
+	length, err := strconv.Atoi(digits)
+	if err != nil || length < 0 || length > len(texts) {
+		return result, result
 	}
-	address := addressOf(result)
-	for range min(n.length, kept) {
-		noted := latest[(n.begin+n.next)%kept].Load()
-		n.next = (n.next + 1) % n.length
-		if noted == address {
-			return true
-		}
-	}
-	return count.Load()-n.begin >= kept
+	return texts[:length], texts[length:]
 }
 
-// Result is a result of an application, for a checker that compares two builds.
-type Result struct {
-	Text string
-	// noted means that Typed has produced Text.
-	noted bool
+// Compared returns the text of a result that replicas and replays compare.
+func Compared(result string) string {
+	former, _ := split(result)
+	return undecoded.WithoutComplaint(former)
 }
 
-// Result classifies a text that the application has returned since the mark.
-func (m Mark) Result(text string) Result {
-	notes := m.Since()
-	return Result{Text: text, noted: notes.Has(text)}
+// Current returns the text of a result that its caller reads.
+func Current(result string) string {
+	_, current := split(result)
+	return current
 }
 
 // Equal reports whether replicas accept two results as the same.
-func (r Result) Equal(other Result) bool {
-	if r.Text == other.Text {
+func Equal(a, b string) bool {
+	a = Compared(a)
+	b = Compared(b)
+	if a == b {
 		return true
 	}
-	return r.noted && other.noted && Meaning(r.Text) == Meaning(other.Text)
+	meaningOfA, aHasOne := Meaning(a)
+	meaningOfB, bHasOne := Meaning(b)
+	return aHasOne && bHasOne && meaningOfA == meaningOfB
 }

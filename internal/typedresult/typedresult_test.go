@@ -11,14 +11,13 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/tenet-go/tenet/internal/typedresult"
+	"github.com/tenet-go/tenet/internal/undecoded"
 )
 
-// typed returns a result as if Typed had produced it.
-func typed(text string) typedresult.Result {
-	mark := typedresult.Now()
-	text = strings.Clone(text)
-	typedresult.Note(text)
-	return mark.Result(text)
+// meaning returns the meaning of a result, or 0 if it has none.
+func meaning(result string) uint64 {
+	hash, _ := typedresult.Meaning(result)
+	return hash
 }
 
 func TestWhichResultsAreEqual(t *testing.T) {
@@ -46,36 +45,34 @@ func TestWhichResultsAreEqual(t *testing.T) {
 		"a value, or a rejection":  {`="{"`, `!"{"`, false},
 		"an object, or an array":   {`=[{}]`, `=[[],{}]`, false},
 		"a number, or its literal": {`={"A":1}`, `={"A":"1"}`, false},
+		"text after a value":       {`={"A":1}x`, `={"A":1}y`, false},
+		"another codec":            {`=a,{b`, `=a,{c`, false},
+		"a revised result":         {typedresult.Revised(`={"A":1,"B":2}`, "#why"), `={"B":2,"A":1}`, true},
+		"another former text":      {typedresult.Revised("=1", "=3"), typedresult.Revised("=2", "=3"), false},
+		"two complaints":           {undecoded.Because("one"), undecoded.Because("two"), true},
 	} {
-		require.Equal(t, c.equal, typed(c.a).Equal(typed(c.b)), name)
+		require.Equal(t, c.equal, typedresult.Equal(c.a, c.b), name)
 	}
 }
 
-func TestOnlyNotedResultsAreComparedByMeaning(t *testing.T) {
-	mark := typedresult.Now()
-	noted := typed(`={"A":1,"B":2}`)
-	require.False(t, mark.Result(strings.Clone(noted.Text)).Equal(typed(`={"B":2,"A":1}`)), "a copy")
-	require.False(t, typedresult.Now().Result(noted.Text).Equal(typed(`={"B":2,"A":1}`)), "an earlier note")
-	require.True(t, typedresult.Now().Result(noted.Text).Equal(noted), "equal bytes")
-}
+func TestARevisedResultHasBothTexts(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		former := rapid.String().Draw(t, "former")
+		current := rapid.String().Draw(t, "current")
+		result := typedresult.Revised(former, current)
+		require.Equal(t, former, typedresult.Compared(result))
+		require.Equal(t, current, typedresult.Current(result))
 
-func TestNotesAreFoundInAnyOrderAndAfterAnOverflow(t *testing.T) {
-	mark := typedresult.Now()
-	results := []string{typed(`!""a`).Text, typed(`!""b`).Text, typed(`!""c`).Text}
-	notes := mark.Since()
-	for _, result := range slices.Backward(results) {
-		require.True(t, notes.Has(result))
-	}
-	for range 100_000 {
-		typedresult.Note(`!""a query of another group`)
-	}
-	require.True(t, notes.Has(results[0]))
+		// An application without Typed may return any text.
+		cut := result[:rapid.IntRange(0, len(result)).Draw(t, "length")]
+		require.NotPanics(t, func() { typedresult.Compared(cut) })
+	})
 }
 
 // Nodes store these hashes.
 func TestMeaningIsStable(t *testing.T) {
-	require.Equal(t, uint64(0x5681504248eabeb0), typedresult.Meaning(`={"A":[1,null],"B":"x"}`))
-	require.Equal(t, uint64(0xfcead217cbbbb86), typedresult.Meaning(`!"sold out"no`))
+	require.Equal(t, uint64(0x5681504248eabeb0), meaning(`={"A":[1,null],"B":"x"}`))
+	require.Equal(t, uint64(0xfcead217cbbbb86), meaning(`!"sold out"no`))
 }
 
 // drawValue draws from few values, so that two of them are often nearly equal.
@@ -121,35 +118,29 @@ func TestMeaningIsThatOfSortedJSON(t *testing.T) {
 		for range 20 {
 			value := drawValue(t, 3)
 			text := marshal(t, value)
-			meaning := typedresult.Meaning("=" + shuffled(t, value))
-			require.Equal(t, typedresult.Meaning("="+text), meaning)
-			if other, seen := sorted[meaning]; seen {
+			// Only a value with an object has a meaning.
+			hash := meaning(`={"A":` + shuffled(t, value) + "}")
+			require.Equal(t, meaning(`={"A":`+text+"}"), hash)
+			if other, seen := sorted[hash]; seen {
 				require.Equal(t, other, text)
 			}
-			sorted[meaning] = text
+			sorted[hash] = text
 		}
 	})
 }
 
 func TestAnyTextHasAMeaning(t *testing.T) {
-	require.NotZero(t, typedresult.Meaning("="+strings.Repeat("[{", 1<<20)))
+	require.NotZero(t, meaning("="+strings.Repeat("[{", 1<<20)))
 	rapid.Check(t, func(t *rapid.T) {
 		text := rapid.StringOf(rapid.RuneFrom([]rune(`=!{}[]:,"\1`))).Draw(t, "text")
-		require.NotPanics(t, func() { typedresult.Meaning(text) })
-		require.Equal(t, typedresult.Meaning(`!"sentinel"`), typedresult.Meaning(`!"sentinel"`+text))
+		require.NotPanics(t, func() { meaning(text) })
+		require.Equal(t, meaning(`!"sentinel"`), meaning(`!"sentinel"`+text))
 	})
 }
 
 const order = `={"ID":184467,"Customer":"Ada Lovelace","Items":[3,17],"Paid":true}`
 
-func hashOrder() uint64 {
-	mark := typedresult.Now()
-	typedresult.Note(order)
-	if notes := mark.Since(); !notes.Has(order) {
-		return 0
-	}
-	return typedresult.Meaning(order)
-}
+func hashOrder() uint64 { return meaning(order) }
 
 func TestHashingAllocatesNothing(t *testing.T) {
 	require.NotZero(t, hashOrder())

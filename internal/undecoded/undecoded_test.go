@@ -1,7 +1,6 @@
 package undecoded_test
 
 import (
-	"errors"
 	"strings"
 	"testing"
 
@@ -10,33 +9,20 @@ import (
 	"github.com/tenet-go/tenet/internal/undecoded"
 )
 
-func TestTheResultAloneIsNoFailure(t *testing.T) {
-	mark := undecoded.Now()
-	require.False(t, mark.Failed(undecoded.Result))
-	undecoded.Note("a", errors.New("about a"))
-	require.True(t, mark.Failed(undecoded.Result))
-	require.False(t, mark.Failed("=1"))
+func TestOnlyAResultOfBecauseHasAComplaint(t *testing.T) {
+	complaint, ok := undecoded.Complaint(undecoded.Because("unknown field"))
+	require.True(t, ok)
+	require.Equal(t, "unknown field", complaint)
+	require.Equal(t, undecoded.Result, undecoded.WithoutComplaint(undecoded.Because("unknown field")))
+
+	for _, result := range []string{undecoded.Result, "?why", "=1", ""} {
+		_, ok := undecoded.Complaint(result)
+		require.False(t, ok, result)
+		require.Equal(t, result, undecoded.WithoutComplaint(result))
+	}
 }
 
-func TestEachCommandGetsItsOwnReason(t *testing.T) {
-	long := strings.Repeat("x", 1000)
-	undecoded.Note("first", errors.New("before the mark"))
-	mark := undecoded.Now()
-	undecoded.Note("", errors.New("about an empty query"))
-	undecoded.Note("first", errors.New("about the first"))
-	undecoded.Note(long, errors.New("about the long one"))
-	undecoded.Note("last", errors.New("about the last"))
-
-	require.Equal(t, "about the first", mark.Reason("prefix:first"))
-	require.Equal(t, "about the long one", mark.Reason(long))
-	require.Equal(t, "about the last", mark.Reason("compressed"))
-}
-
-func TestOnlyTheMarkedMemoryIsRejected(t *testing.T) {
-	entry := strings.Clone("header, then the command")
-	undecoded.Reject(entry)
-	require.True(t, undecoded.IsRejected(entry[8:]))
-	require.False(t, undecoded.IsRejected(strings.Clone(entry)))
-	undecoded.Release(entry)
-	require.False(t, undecoded.IsRejected(entry[8:]))
+func TestALongComplaintIsCut(t *testing.T) {
+	complaint, _ := undecoded.Complaint(undecoded.Because(strings.Repeat("x", 1000)))
+	require.Len(t, complaint, 256)
 }

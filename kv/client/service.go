@@ -22,9 +22,17 @@ type Service struct {
 	// clock ends ticks while there are leases.
 	clock *tick.Keeper
 	hook
+	ownVersion
 }
 
-type hook = tick.Hook
+type (
+	hook       = tick.Hook
+	ownVersion = private.Version
+)
+
+// version is the one that the logs of tenet.StartKV require. A Service has it too, so that
+// it can open their data and backups.
+const version = 1
 
 // NewService returns an empty service.
 func NewService() *Service { return NewServiceOf(kv.NewState()) }
@@ -33,6 +41,7 @@ func NewService() *Service { return NewServiceOf(kv.NewState()) }
 // disk, the caller must check [kv.State.Err] after each command and read.
 func NewServiceOf(state *kv.State) *Service {
 	s := &Service{state: state}
+	s.ownVersion = private.NewVersion(s, version)
 	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string { return kv.Command{Seen: seen, Do: kv.Pass{}}.Encode() })
 	s.clock.Unfinished = func(seen uint64, result string) bool {
 		a, err := kv.DecodeAnswer(result)

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/finality"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 )
@@ -48,6 +50,14 @@ func (s *Store) Do(ctx context.Context, action kv.Action) (kv.Answer, error) {
 		return refused(a, outcome.Unknown(fmt.Errorf("the cluster runs another application; connect to a kv/cluster with cluster.Dial: %w", err)))
 	}
 	return refused(a, outcome.NotApplied(errorOf(a)))
+}
+
+// RequireFinal is for Tenet's own services. See finality.Checker.
+func (s *Store) RequireFinal(ctx context.Context, _ private.Key) error {
+	if s.near != nil {
+		return finality.Require(ctx, s.near.Node)
+	}
+	return finality.Require(ctx, s.log)
 }
 
 // answered decodes a response.

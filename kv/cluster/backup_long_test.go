@@ -107,7 +107,7 @@ func TestRestoreAfterTheLossOfAMajority(t *testing.T) {
 		fresh := kv.WithSession(ctx, new(kv.Session))
 		for _, level := range []kv.Consistency{kv.Causal, kv.Eventual} {
 			require.Equal(t, []string{"1", "3", "2"}, siblings(fresh, t, c, level, "k"))
-			_, err := kv.In[int](c, "", level).Update(fresh, "k", func(n int) (int, error) { return n + 2, nil })
+			_, err := kv.In[int](c, "", level).LastWriteWins().Update(fresh, "k", func(n int) (int, error) { return n + 2, nil })
 			require.NoError(t, err)
 			require.Equal(t, []string{"4"}, siblings(fresh, t, w.at(1), level, "k"))
 		}

@@ -55,7 +55,7 @@ func TestAClientKeepsItsSessionAcrossNodes(t *testing.T) {
 	simulate(t, 1, small, func(t *testing.T, w *world) {
 		ctx, c := kv.WithSession(within(t, time.Hour), new(kv.Session)), w.client(nil, 1)
 		for _, level := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
-			_, err := kv.In[int](c, "n/", level).Update(ctx, "k", func(int) (int, error) { return int(level) + 1, nil })
+			_, err := kv.In[int](c, "n/", level).LastWriteWins().Update(ctx, "k", func(int) (int, error) { return int(level) + 1, nil })
 			require.NoError(t, err)
 			all, _, err := kv.In[int](c, "n/", level).All(ctx)
 			require.NoError(t, err)

@@ -48,7 +48,7 @@ type withoutSharedEntries struct{ rsm.StateMachine }
 
 func (withoutSharedEntries) ApplicationVersion() uint64 { return clientAlarmsVersion }
 
-func TestAnUpgradedClusterSharesLogEntriesOnlyAfterAnActivation(t *testing.T) {
+func TestAnUpgradedClusterSharesLogEntriesOnceAllMembersCanReadThem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, config := unstarted(t, Config{})
 		ctx, first := t.Context(), c.add(1, config)
@@ -66,9 +66,6 @@ func TestAnUpgradedClusterSharesLogEntriesOnlyAfterAnActivation(t *testing.T) {
 		upgraded := must(replicated.Start(ctx, withMetadata{client.NewService(), meta.NewReplica()}, third))
 		defer func() { require.NoError(t, upgraded.Close(ctx)) }()
 		time.Sleep(time.Minute) // virtual
-		require.Less(t, must(first.node.Status()).RequiredVersion, uint64(sharedEntriesVersion), "a rollback is still possible")
-
-		require.NoError(t, first.node.Activate(ctx, sharedEntriesVersion))
 		require.Less(t, entriesForPuts(t, first, conn), concurrentPuts)
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/selftest/faulty"
-	"github.com/tenet-go/tenet/internal/selftest/logtest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/group"
 )
@@ -56,15 +55,11 @@ func TestARetypedFieldIsAnError(t *testing.T) {
 	})
 }
 
-func TestADroppedFieldIsLogged(t *testing.T) {
+func TestAnUpdateKeepsTheFieldsThatItsTypeLacks(t *testing.T) {
 	type removed struct{ Balance int }
-	log := logtest.Default(t)
 	withTypes(t, func(t *testing.T, old *group.Register[account], r *group.Register[removed]) {
-		require.NoError(t, old.Update(t.Context(), keep))
-		require.Empty(t, log.Lines("drops a stored field"))
-		require.NoError(t, r.Update(t.Context(), keep))
-		requireAccount(t, old, account{Balance: 5})
-		require.Len(t, log.Lines("drops a stored field", "removed", "Owner"), 1)
+		require.NoError(t, r.Update(t.Context(), func(removed) (removed, error) { return removed{Balance: 6}, nil }))
+		requireAccount(t, old, account{Owner: ann.Owner, Balance: 6})
 	})
 }
 

@@ -3,7 +3,6 @@ package group
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -12,11 +11,12 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/admission"
+	valuecodec "github.com/tenet-go/tenet/internal/codec"
 	"github.com/tenet-go/tenet/internal/durations"
+	"github.com/tenet-go/tenet/internal/finality"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/internal/storedjson"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -93,14 +93,17 @@ type Register[T any] struct {
 }
 
 // Open opens a register on a host, which runs it until the host is closed.
-// Values are stored with encoding/json. The initial value is the zero value of
-// T.
+// The initial value is the zero value of T. A value is stored exactly as JSON, or
+// refused: see docs/build/values.md.
 //
 // A register has no logger of its own, so its warnings go to slog.Default().
 func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	defer func() { err = h.Retract(err) }()
 	if c.MaxValue < 0 || c.MaxValue > maxValue {
 		return nil, fmt.Errorf("group: MaxValue is %d, expected 0 to %d", c.MaxValue, maxValue)
+	}
+	if err := valuecodec.Check[T](); err != nil {
+		return nil, fmt.Errorf("group: %w", err)
 	}
 	c.RetryInterval = durations.Clamp(slog.Default(), "RetryInterval", c.RetryInterval)
 	machines, err := register.New(c.Nodes, c.RetryInterval)
@@ -223,7 +226,6 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 		case err != nil:
 			return err
 		case answer == machine.Result(register.Written{}):
-			storedjson.WarnOfDropped[T]("a register", held.Value)
 			return nil
 		}
 	}
@@ -239,14 +241,25 @@ func (r *Register[T]) change(before string, f func(old T) (T, error)) (string, e
 	if err != nil {
 		return "", err
 	}
-	encoded, err := storedjson.Marshal(next)
+	encoded, err := encode(next, before)
+	if err == nil && valuecodec.IsMarked(encoded) && !r.host.IsFinal() {
+		err = finality.ErrNotFinal
+	}
 	if err != nil {
 		return "", outcome.NotApplied(fmt.Errorf("group: encode the value: %w", err))
 	}
 	if len(encoded) > max(r.limit, len(before)) {
 		return "", outcome.NotApplied(fmt.Errorf("group: %w: its encoding has %d bytes, expected at most %d: store less, or raise Config.MaxValue (up to 63 MiB)", ErrTooLarge, len(encoded), r.limit))
 	}
-	return string(encoded), nil
+	return encoded, nil
+}
+
+// encode returns the encoding of a value that replaces the one with the encoding before.
+func encode[T any](value T, before string) (string, error) {
+	if before == "" {
+		return valuecodec.Encode(value, valuecodec.Stored)
+	}
+	return valuecodec.EncodeUpdate(value, before)
 }
 
 // decode returns the value with this encoding. In the beginning it is "".
@@ -254,7 +267,7 @@ func decode[T any](encoded string) (value T, err error) {
 	if encoded == "" {
 		return value, nil
 	}
-	if err := json.Unmarshal([]byte(encoded), &value); err != nil {
+	if value, err = valuecodec.Decode[T](encoded, valuecodec.Stored); err != nil {
 		return value, fmt.Errorf("group: decode the value: %w", err)
 	}
 	return value, nil

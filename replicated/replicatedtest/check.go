@@ -1,6 +1,7 @@
 package replicatedtest
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -21,9 +22,11 @@ import (
 //
 //   - the invariant is violated, or the application panics or blocks for 20 s;
 //   - two instances have different results or states after the same commands;
-//   - a restored instance differs, whether it was new or had an earlier state;
+//   - a restored instance differs, or answers a query differently, whether it was new or
+//     had an earlier state;
 //   - a command changes a snapshot that was taken before it;
-//   - an [rsm.Batcher] fails, or depends on where a batch ends.
+//   - an [rsm.Batcher] fails, or depends on where a batch ends;
+//   - no command can be decoded, none has an effect, or an undecodable one has an effect.
 //
 // Simulation.EdgeValues and Simulation.Rejected add two further checks. A failure
 // ends with a shrunk list of commands, as a call of [Replay]. The environment
@@ -48,13 +51,13 @@ func Check[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	}
 	s.App = preparing(s.App)
 	if f, ok := t.(*testing.F); ok {
-		s.warnOfNoEffect(f, 1)
+		s.requireEffect(f, 1, false)
 		s.fuzzAlone(f)
 		return
 	}
 	seed := sample.Seed(t)
 	totals := s.search(t, s.alone(), seed)
-	s.warnOfNoEffect(t, seed)
+	s.requireEffect(t, seed, false)
 	t.Logf("%d commands in %d lists from seed %d", totals.Commands, totals.Lists, seed)
 }
 
@@ -71,7 +74,7 @@ type Step struct {
 }
 
 // Replay makes the checks of [Check] for one list of commands, such as that of a
-// failure. Of the Simulation, it uses only App, Invariant, State and Rejected.
+// failure. Of the Simulation, it uses only App, Invariant, State, Rejected and Query.
 func Replay[A rsm.StateMachine](t testing.TB, s Simulation[A], steps []Step) {
 	t.Helper()
 	if s.App == nil {
@@ -107,7 +110,7 @@ func Replay[A rsm.StateMachine](t testing.TB, s Simulation[A], steps []Step) {
 // TypedRejection reports whether a result of replicated.Typed is an error of the
 // application, or that of an undecodable command. Use it as Simulation.Rejected.
 func TypedRejection(result string) bool {
-	return strings.HasPrefix(result, typedresult.Rejected+`"`) || result == undecoded.Result
+	return strings.HasPrefix(result, typedresult.Rejected+`"`) || undecoded.WithoutComplaint(result) == undecoded.Result
 }
 
 // search fails the test if random lists of commands show a failure.
@@ -126,6 +129,15 @@ func (s *Simulation[A]) search(t testing.TB, app standalone.App, seed uint64) st
 			"with another encoding, unset it, and draw the edge values in Command", totals.Commands)
 	case s.EdgeValues && totals.Edited == 0:
 		warn(t, fmt.Errorf("EdgeValues has no effect, because Valid refuses all of %d changed commands", totals.Editable))
+	}
+	const noAnswer = "no query has an answer that depends on the state, so data that only Query reads is not checked"
+	switch {
+	case s.Query != nil && !checker.HasQueries():
+		t.Fatalf("replicatedtest: the Simulation has Query, but the application has no method Query(string) string")
+	case s.Query != nil && !totals.AnswersChange:
+		t.Fatalf("replicatedtest: %s: encode the queries with Typed.Encode, and draw the names that the commands use", noAnswer)
+	case checker.HasQueries() && !totals.AnswersChange:
+		warn(t, errors.New(noAnswer+": let Simulation.Query draw the application's queries"))
 	}
 	if s.Rejected != nil && totals.Rejections == 0 {
 		warn(t, fmt.Errorf("none of %d results matches Rejected, so it checks nothing: let Command draw commands that fail", totals.Commands))
@@ -153,14 +165,7 @@ func (s *Simulation[A]) alone() standalone.App {
 	app := s.app()
 	return standalone.App{
 		New: app.New, Command: app.Command, Invariant: app.Invariant, State: app.State,
-		Rejected: s.Rejected, Valid: s.Valid, EdgeValues: s.EdgeValues,
-	}
-}
-
-func (s *Simulation[A]) warnOfNoEffect(t testing.TB, seed uint64) {
-	t.Helper()
-	if err := s.closing(func(s *Simulation[A]) error { return s.checkEffect(seed) }); err != nil {
-		warn(t, err)
+		Rejected: s.Rejected, Valid: s.Valid, EdgeValues: s.EdgeValues, Query: s.Query,
 	}
 }
 

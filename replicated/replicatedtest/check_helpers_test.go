@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -185,18 +186,18 @@ func (y *tally) Restore(r io.Reader) error {
 	return err
 }
 
-// echo has no state, and shows its commands to a function.
-type echo func(command string)
+// echo counts its commands, and shows them to a function.
+type echo struct {
+	replicated.Value[int]
+	show func(command string)
+}
 
-func (e echo) Apply(_ uint64, command string) string {
-	e(command)
+func (e *echo) Apply(_ uint64, command string) string {
+	e.show(command)
+	e.State++
 	return ""
 }
 
-func (echo) Snapshot() io.WriterTo { return strings.NewReader("") }
-
-func (echo) Restore(io.Reader) error { return nil }
-
-func echoes(command string, f echo) anySimulation {
-	return anySimulation{App: func() rsm.StateMachine { return f }, Command: func(*rand.Rand) string { return command }}
+func echoes(command string, show func(string)) anySimulation {
+	return anySimulation{App: func() rsm.StateMachine { return &echo{show: show} }, Command: func(*rand.Rand) string { return command }}
 }

@@ -347,7 +347,7 @@ func TestCheckRefusesAWrongSimulation(t *testing.T) {
 	} {
 		require.Contains(t, checked(t, s).message, want)
 	}
-	require.Contains(t, checked(t, anySimulation{App: func() rsm.StateMachine { return new(wallets) }, Command: order, Steps: 10}).warnings, "Typed.Encode")
+	require.Contains(t, checked(t, anySimulation{App: func() rsm.StateMachine { return new(wallets) }, Command: order, Steps: 10}).message, "Typed.Encode")
 
 	require.Contains(t, replayed(t, anySimulation{}, nil), "with App")
 	require.Contains(t, replayed(t, tallies(""), []replicatedtest.Step{{}, {Index: 1}}), "step 2 has Index 1")

@@ -1,12 +1,14 @@
 package replicatedtest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"testing"
 
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/internal/undecoded"
 )
@@ -14,7 +16,7 @@ import (
 // The errors of checkEffect.
 var (
 	errNotDecoded = errors.New("no command could be decoded, so the simulation tests nothing")
-	errNoEffect   = errors.New("the state never changes, so the simulation tests little")
+	errNoEffect   = errors.New("no command has an effect, so the simulation tests nothing")
 )
 
 // checkEffect returns an error if the commands never reach the application's logic.
@@ -31,9 +33,8 @@ func (s *Simulation[A]) checkEffect(seed uint64) error {
 	var decoded, changed bool
 	for index := uint64(1); index <= samples; index++ {
 		command = s.Command(r)
-		mark := undecoded.Now()
-		if mark.Failed(ledger.Apply(app, index, command)) {
-			complaint = mark.Reason(command)
+		if reason, failed := undecoded.Complaint(ledger.Apply(app, index, command)); failed {
+			complaint = reason
 		} else {
 			decoded = true
 		}
@@ -46,8 +47,42 @@ func (s *Simulation[A]) checkEffect(seed uint64) error {
 		return fmt.Errorf("%w: Typed.Apply rejects all of %d generated commands, such as %#.200q: %s. Encode them with Typed.Encode",
 			errNotDecoded, samples, command, complaint)
 	}
-	return fmt.Errorf("%w: it is the same after each of %d generated commands, such as %#.200q. Check that the application can decode them",
-		errNoEffect, samples, command)
+	return fmt.Errorf("%w: the state is the same after each of %d generated commands, such as %#.200q. "+
+		"Check that the application can decode them, that it accepts some, and that its snapshot has all its data", errNoEffect, samples, command)
+}
+
+// checkUndecodable returns an error if a command that Typed cannot decode changes the state.
+// A replay leaves out such a command, so its node would differ from the others.
+func (s *Simulation[A]) checkUndecodable() error {
+	// An application without Typed need not survive such a command.
+	defer func() { _ = recover() }()
+
+	const command = `{"a command that no type has`
+	app := s.App()
+	initial := s.state(app)
+	_, failed := undecoded.Complaint(ledger.Apply(app, 1, command))
+	if !failed || s.state(app) == initial {
+		return nil
+	}
+	before, after := difference.Texts(initial, s.state(app))
+	return fmt.Errorf("a command that Typed cannot decode changes the state from %s to %s, but a replay leaves out such a command: "+
+		"change the state only within the function that you pass to Typed.Apply", before, after)
+}
+
+// requireEffect fails the test if the simulation would test nothing, or if a command that must have
+// no effect has one. It closes its instances, unless keepsOpen is set.
+func (s *Simulation[A]) requireEffect(t testing.TB, seed uint64, keepsOpen bool) {
+	t.Helper()
+	check := func(s *Simulation[A]) error { return cmp.Or(s.checkEffect(seed), s.checkUndecodable()) }
+	var err error
+	if keepsOpen {
+		err = check(s)
+	} else {
+		err = s.closing(check)
+	}
+	if err != nil {
+		t.Fatalf("replicatedtest: %v", err)
+	}
 }
 
 // warn reports a mistake that does not fail the test.

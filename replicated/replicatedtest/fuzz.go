@@ -59,9 +59,8 @@ func Fuzz[A rsm.StateMachine](f *testing.F, s Simulation[A]) {
 	if err != nil {
 		f.Fatalf("replicatedtest: %v", err)
 	}
-	if err := s.checkEffect(1); err != nil {
-		warn(f, err)
-	}
+	s.App = preparing(s.App)
+	s.requireEffect(f, 1, true)
 	feedback.NoMinimizing()
 	for _, seed := range script.Seeds() {
 		f.Add(seed)

@@ -10,7 +10,7 @@ import (
 // A simulation also runs instances without a node, and its nodes see only a wrapper.
 func prepared[A any](t testing.TB, newApp func() A) func() A {
 	t.Helper()
-	if err := private.PrepareState(newApp()); err != nil {
+	if err := prepareState(newApp()); err != nil {
 		t.Fatalf("replicatedtest: %v", err)
 	}
 	return preparing(newApp)
@@ -20,7 +20,12 @@ func prepared[A any](t testing.TB, newApp func() A) func() A {
 func preparing[A any](newApp func() A) func() A {
 	return func() A {
 		app := newApp()
-		_ = private.PrepareState(app) // it has passed for the first instance
+		_ = prepareState(app) // it has passed for the first instance
 		return app
 	}
+}
+
+// prepareState prepares an instance whose snapshots are compared with those of others.
+func prepareState(app any) error {
+	return private.PrepareState(app, private.Snapshots{SameBytes: true})
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/standalone"
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -50,6 +49,12 @@ type Simulation[A rsm.StateMachine] struct {
 	// The remaining fields are for Check, with which Simulate ends. No cluster
 	// uses them.
 
+	// Query returns a query for an application that is a replicated.Querier, such as a
+	// result of Typed.Encode. It must depend only on r. A restored instance must give the
+	// same answers as the original, which reveals data that the snapshot lacks. If Query is
+	// nil, Check guesses some queries from the commands, and warns if none gets an answer
+	// that depends on the state.
+	Query func(r *rand.Rand) string
 	// EdgeValues changes a field in a third of the commands: to 0, -1, a huge
 	// number, an empty value, or a duplicate. Commands must be JSON or text.
 	EdgeValues bool
@@ -68,8 +73,8 @@ type Simulation[A rsm.StateMachine] struct {
 // simulator, with crashes, partitions, disk faults, membership changes and
 // restores. It fails the test if the invariant is violated, Apply is not
 // deterministic, a snapshot is incomplete, or one of Tenet's guarantees is
-// violated. It prints a warning if no command can be decoded, or if none changes
-// the state.
+// violated. It also fails if no command can be decoded, or if none changes the
+// state.
 //
 // These guarantees are checked:
 //
@@ -137,10 +142,7 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	if totals.Violation == nil {
 		// Runs restore too rarely to show a Restore that merges, for example.
 		s.search(t, s.keptOpen(), search.Seed)
-		// A test may send only invalid commands on purpose, so this is no failure.
-		if err := s.checkEffect(search.Seed); err != nil {
-			warn(t, err)
-		}
+		s.requireEffect(t, search.Seed, true)
 		t.Logf("%d runs from seed %d: %d faults, %d operations", totals.Runs, search.Seed, totals.Injected(), totals.Operations)
 		return
 	}
@@ -192,7 +194,7 @@ func (s *Simulation[A]) checkApp() error {
 				"expected at least 1 and at most ApplicationVersion, which is %d", since, own)
 		}
 	}
-	return private.PrepareState(app)
+	return prepareState(app)
 }
 
 // sharesEntries reports whether commands may share a log index. It creates an instance.

@@ -334,11 +334,11 @@ func TestSimulateUpgradeSaysWhatItOmitsForADatabase(t *testing.T) {
 	require.Contains(t, r.log, "does not test whether the new build can open an old one")
 }
 
-func TestSimulateWarnsOfCommandsWithoutEffect(t *testing.T) {
+func TestSimulateFailsForCommandsWithoutEffect(t *testing.T) {
 	for command, want := range map[string]string{
-		`{"Itme":"lamp"}`:            `warning: no command could be decoded.*unknown field "Itme".*Typed.Encode`,
-		`{"Item":"lamp","Count":-1}`: `warning: the state never changes`,
-		`{"Item":"lamp","Count":1}`:  `^1 runs`,
+		`{"Itme":"lamp"}`:            `no command could be decoded.*unknown field "Itme".*Typed.Encode`,
+		`{"Item":"lamp","Count":-1}`: `no command has an effect`,
+		`{"Item":"lamp","Count":1}`:  `^$`,
 	} {
 		r := recorded(t, func(t testing.TB) {
 			replicatedtest.Simulate(t, replicatedtest.Simulation[*depot]{
@@ -346,7 +346,6 @@ func TestSimulateWarnsOfCommandsWithoutEffect(t *testing.T) {
 				Settings: map[string]string{"nodes": "1", "density": "sparse"},
 			})
 		})
-		assert.Empty(t, r.message)
-		assert.Regexp(t, want, r.log)
+		assert.Regexp(t, want, r.message)
 	}
 }

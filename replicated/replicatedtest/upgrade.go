@@ -117,9 +117,7 @@ func (u *Upgrade[Old, New]) check(t testing.TB, seed uint64) error {
 		t.Logf("replicatedtest: each instance begins with an empty database, so this does not test whether the new build can open an old one")
 	}
 
-	if err := before.checkEffect(seed); errors.Is(err, errNoEffect) {
-		warn(t, fmt.Errorf("the old build: %w", err))
-	} else if err != nil {
+	if err := before.checkEffect(seed); err != nil {
 		return fmt.Errorf("the old build: %w", err)
 	}
 	// New commands may well be reads. If they are old ones, a run gives the better report.

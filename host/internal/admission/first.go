@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/layout"
@@ -33,6 +34,11 @@ type Local struct {
 type FirstSurvey struct {
 	result survey.Result
 	lastStop
+}
+
+// AllAreFinal reports whether no peer that has responded may still go back to release 7.
+func (f FirstSurvey) AllAreFinal() bool {
+	return !slices.ContainsFunc(f.result.Responses, func(r survey.Response) bool { return r.Upgrade != control.UpgradeFinal })
 }
 
 // lastStop is what the data directory has stored about the last time that it gave way.

@@ -25,6 +25,7 @@ var ErrDestroyed = errors.New("the group was destroyed")
 type Config struct {
 	Dir      disk.Folder
 	Identity identity.Identity
+	Stored   *identity.Stored
 	// Err returns why the host has stopped, or nil.
 	Err func() error
 	// LogGroups is wal.Log.Groups.
@@ -121,9 +122,7 @@ func (c *Catalog) beginUse(unchanged *File) error {
 	if err := unchanged.write(c.config.Dir); err != nil {
 		return err
 	}
-	id := c.config.Identity
-	id.HasCatalog = true
-	if err := identity.Write(c.config.Dir, id); err != nil {
+	if err := c.config.Stored.Change(func(id *identity.Identity) { id.HasCatalog = true }); err != nil {
 		return err
 	}
 	c.inUse.Store(true)

@@ -23,6 +23,7 @@ func open(t *testing.T, dir disk.Folder, recorded ...uint64) *Catalog {
 	return New(nil, Config{
 		Dir:              dir,
 		Identity:         id,
+		Stored:           identity.NewStored(nil, dir, id),
 		Err:              succeed,
 		LogGroups:        func() []uint64 { return recorded },
 		FinalizeIdentity: succeed,

@@ -63,7 +63,19 @@ type Message struct {
 	Seen Progress `json:"seen,omitzero"`
 	// Room announces whether the sender's log is full.
 	Room *Room `json:"room,omitempty"`
+	// Upgrade is the state of the sender's upgrade. With UpgradeDue, it asks for the
+	// recipient's.
+	Upgrade Upgrade `json:"upgrade,omitempty"`
 }
+
+// Upgrade is the state of a node's upgrade from release 7. It is "" at a node of that release.
+type Upgrade string
+
+// See package upgrade.
+const (
+	UpgradeDue   Upgrade = "due"
+	UpgradeFinal Upgrade = "final"
+)
 
 // Room is the state of a node's log.
 type Room struct {

@@ -40,6 +40,8 @@ type Start struct {
 	Check func(identity.Identity) error
 	// Reserve listens at the node's address, which is the last check of a first start.
 	Reserve func() error
+	// Final is Identity.Final for a founder. A node that joins gets that of its cluster.
+	Final bool
 }
 
 // ReadFinished returns the identity of a directory in which a node could start.
@@ -92,6 +94,7 @@ func (s Start) firstStart(id identity.Identity) (identity.Identity, error) {
 	if err := s.validate(id); err != nil {
 		return identity.Identity{}, err
 	}
+	id.Final = s.Final
 	if s.Node.Join {
 		var err error
 		id, err = s.join(id)

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/internal/settings"
@@ -29,6 +30,7 @@ func (s Start) join(id identity.Identity) (identity.Identity, error) {
 	id.Origin = members[0].Origin
 	id.Nodes = members[0].Nodes
 	id.Restored = members[0].Restored
+	id.Final = slices.ContainsFunc(members, func(r survey.Response) bool { return r.Upgrade == control.UpgradeFinal })
 
 	directoryIDs := map[machine.NodeID]string{}
 	addresses := map[machine.NodeID]string{}

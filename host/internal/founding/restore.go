@@ -25,6 +25,7 @@ func BeginRestore(rt *sched.Scheduler, dir disk.Folder, c node.Config, origin st
 	id.Origin = origin
 	id.Restored = true
 	id.Unfinished = true
+	id.Final = true // the backup may have any form
 	if err := identity.Write(dir, id); err != nil {
 		return id, err
 	}

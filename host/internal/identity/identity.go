@@ -25,6 +25,9 @@ const (
 	// catalogFormat is the format once a group was created or destroyed. Older
 	// releases would start such a group with the wrong members, or revive it.
 	catalogFormat = "tenet data folder, format 2 (with created or destroyed groups)"
+	// finalFormat is the format once an upgrade from release 7 is final. That release
+	// prints it when it refuses the directory.
+	finalFormat = "tenet data folder, format 3 (for release 8 or later: there is no way back to release 7)"
 )
 
 // Identity is the content of the file. host.Identity documents the fields.
@@ -42,6 +45,8 @@ type Identity struct {
 	Directory [16]byte `json:"-"`
 	// HasCatalog means that the file has the format for created or destroyed groups.
 	HasCatalog bool `json:"-"`
+	// Final means that the directory may have forms that release 7 cannot read.
+	Final bool `json:"-"`
 }
 
 // file is an Identity as it is stored.
@@ -49,6 +54,8 @@ type file struct {
 	Format string `json:"format"`
 	Identity
 	DirectoryID string `json:"folder"`
+	// Catalog is HasCatalog in the finalFormat.
+	Catalog bool `json:"catalog,omitempty"`
 }
 
 // Joined reports whether the node joined later, and so is not an initial member.
@@ -64,7 +71,11 @@ func (id Identity) DirectoryID() string { return hex.EncodeToString(id.Directory
 // Write stores an identity durably.
 func Write(dir disk.Folder, id Identity) error {
 	stored := file{Format: plainFormat, Identity: id, DirectoryID: id.DirectoryID()}
-	if id.HasCatalog {
+	switch {
+	case id.Final:
+		stored.Format = finalFormat
+		stored.Catalog = id.HasCatalog
+	case id.HasCatalog:
 		stored.Format = catalogFormat
 	}
 	if err := metafile.WriteJSON(dir, layout.IdentityFile, stored); err != nil {
@@ -92,8 +103,8 @@ func parse(text []byte) (Identity, error) {
 	if err := json.Unmarshal(text, &stored); err != nil {
 		return Identity{}, err
 	}
-	if stored.Format != plainFormat && stored.Format != catalogFormat {
-		return Identity{}, fmt.Errorf("the format is %q, expected %q", stored.Format, plainFormat)
+	if stored.Format != plainFormat && stored.Format != catalogFormat && stored.Format != finalFormat {
+		return Identity{}, fmt.Errorf("the format is %q, expected %q", stored.Format, finalFormat)
 	}
 	id := stored.Identity
 	directory, err := hex.DecodeString(stored.DirectoryID)
@@ -102,7 +113,8 @@ func parse(text []byte) (Identity, error) {
 			stored.DirectoryID, 2*len(id.Directory))
 	}
 	copy(id.Directory[:], directory)
-	id.HasCatalog = stored.Format == catalogFormat
+	id.HasCatalog = stored.Format == catalogFormat || stored.Catalog
+	id.Final = stored.Format == finalFormat
 	return id, nil
 }
 

@@ -119,6 +119,22 @@ func (t *Tracker) Neighbors() (_ []machine.NodeID, current bool) {
 	return nodeset.Sorted(t.kept), true
 }
 
+// Current returns the nodes that the running groups have named, or nil if none has.
+func (t *Tracker) Current() []machine.NodeID {
+	groups := t.config.Running()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.kept) == 0 {
+		return nil
+	}
+	current := nodeset.Set{}
+	current.Add(nodeset.Sorted(t.kept))
+	for _, g := range groups {
+		maps.Copy(current, g.List.onDemand)
+	}
+	return nodeset.Sorted(current)
+}
+
 // All returns the nodes that the configuration or a group lists. It reports false if
 // there may be others, whose votes could count.
 func (t *Tracker) All() (_ nodeset.Set, complete bool) {

@@ -130,7 +130,7 @@ func (c Client) FetchEach(ctx context.Context, targets []Target) ([]Response, er
 // message with it, so this node and all the others can confirm that. If one of the
 // others does not respond, the result is false.
 func (c Client) NeverJoined(ctx context.Context, own *Description, absent, others []machine.NodeID) bool {
-	if !own.foundedWithout(absent) {
+	if !own.FoundedWithout(absent) {
 		return false
 	}
 	var targets []Target
@@ -144,7 +144,7 @@ func (c Client) NeverJoined(ctx context.Context, own *Description, absent, other
 	}
 	for _, r := range responses {
 		// Another node, or one of another cluster, may have taken the address.
-		if r.Node != r.Target.ID || !r.recognizes(own) || !r.foundedWithout(absent) {
+		if r.Node != r.Target.ID || !r.recognizes(own) || !r.FoundedWithout(absent) {
 			return false
 		}
 	}

@@ -60,6 +60,11 @@ type Description struct {
 	// Silences has the time since the sender last saw each of its present and former
 	// peers.
 	Silences map[machine.NodeID]time.Duration `json:"silences,omitempty"`
+
+	// Upgrade is "" for release 7, which sends no Members either. Those are the current
+	// members of all the sender's groups.
+	Upgrade control.Upgrade  `json:"upgrade,omitempty"`
+	Members []machine.NodeID `json:"members,omitempty"`
 }
 
 // Describe returns the description of a node that knows no peer.
@@ -116,9 +121,9 @@ func (d *Description) ReachesMajority(members []machine.NodeID) bool {
 	return 2*len(nodeset.Filter(members, d.Reaches)) > len(members)
 }
 
-// foundedWithout reports whether the sender knows none of the nodes, in a cluster of
+// FoundedWithout reports whether the sender knows none of the nodes, in a cluster of
 // known age. A cluster has no age if release 3 or an earlier one has founded it. An
 // absent founder of such a cluster is not presumed to run the current program.
-func (d *Description) foundedWithout(nodes []machine.NodeID) bool {
+func (d *Description) FoundedWithout(nodes []machine.NodeID) bool {
 	return d.Age != nil && !slices.ContainsFunc(nodes, d.Knows)
 }

@@ -43,7 +43,7 @@ type run struct {
 	app   App
 	steps []Step
 	// These are the Checker's, which a run that hangs must not share.
-	resultsOnly, viewsBlock bool
+	resultsOnly, viewsBlock, answersChange bool
 
 	// reference is never restored, and gets one command at a time. All others must agree
 	// with it. wantState and snapshot are its latest.
@@ -59,6 +59,8 @@ type run struct {
 	// caughtUp has got the latest snapshot on top of an earlier state. behind misses a
 	// command, and gets the next snapshot.
 	caughtUp, behind rsm.StateMachine
+	// blank gets no command. It is nil until a query needs it.
+	blank rsm.StateMachine
 
 	// open has the instances to release, and closeView ends the last snapshot.
 	open      []*rsm.StateMachine
@@ -77,7 +79,7 @@ type temporary struct {
 }
 
 func (c *Checker) newRun(steps []Step) *run {
-	return &run{app: c.app, steps: steps, resultsOnly: c.resultsOnly, viewsBlock: c.viewsBlock}
+	return &run{app: c.app, steps: steps, resultsOnly: c.resultsOnly, viewsBlock: c.viewsBlock, answersChange: c.totals.AnswersChange}
 }
 
 // run checks steps with this many twins, and returns the first failure or nil.
@@ -88,6 +90,7 @@ func (c *Checker) run(steps []Step, twins int) *Failure {
 		return f // its goroutine still owns r
 	}
 	c.totals.Rejections += r.rejections
+	c.totals.AnswersChange = r.answersChange
 	c.totals.snapshotBytes += r.snapshotBytes
 	if r.viewsBlock && !c.viewsBlock {
 		c.viewsBlock = true
@@ -264,6 +267,7 @@ func (r *run) checkRestore(app rsm.StateMachine, who, cause string) {
 		r.failf(complete, "Restore fails on what Snapshot has written, %#.200q: %v", r.snapshot, err)
 	}
 	r.compareState(app, r.wantState, complete, who, cause)
+	r.checkQueries(app, who)
 	// The invariant need not hold before the first command.
 	if r.position().steps == 0 {
 		return

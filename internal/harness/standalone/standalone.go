@@ -19,6 +19,7 @@ type App struct {
 	Rejected   func(result string) bool
 	Valid      func(command string) bool
 	EdgeValues bool
+	Query      func(*rand.Rand) string
 	// KeepOpen means that an instance is not closed, even if it is an io.Closer.
 	KeepOpen bool
 }
@@ -43,6 +44,8 @@ type Checker struct {
 	persistent bool
 	// timed applications have an rsm.LogView.
 	timed bool
+	// queries means that the application has the method Query.
+	queries bool
 	// shares means that commands may have the same index.
 	shares bool
 
@@ -62,6 +65,8 @@ type Totals struct {
 	// Editable counts the attempts to give a command an edge value that have found
 	// a field, and Edited those that App.Valid has then accepted.
 	Editable, Edited int
+	// AnswersChange means that the answer to some query has depended on the state.
+	AnswersChange bool
 
 	snapshotBytes int
 }
@@ -71,11 +76,15 @@ func New(app App, warn func(error)) *Checker {
 	probe := app.New()
 	defer app.release(probe)
 	_, persistent := probe.(rsm.Persistent)
+	_, queries := probe.(querier)
 	return &Checker{
-		app: app, warn: warn, persistent: persistent,
+		app: app, warn: warn, persistent: persistent, queries: queries,
 		timed: rsm.LogViewOf(probe) != nil, shares: SharedEntriesVersion(probe) != 0,
 	}
 }
+
+// HasQueries reports whether the application answers queries.
+func (c *Checker) HasQueries() bool { return c.queries }
 
 // Totals returns the work so far.
 func (c *Checker) Totals() Totals { return c.totals }

@@ -47,8 +47,7 @@ var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "UTC", "L
 
 // wallClockFiles are where the wall clock may be read. Idle sessions expire by it,
 // and it gives the age of a cluster, since both outlive processes.
-// The encoder of a replicated.Value handles only the times of a user's state.
-var wallClockFiles = []string{"replicated/internal/plain/encode.go", "replicated/internal/session/session.go", "host/internal/history/dates.go"}
+var wallClockFiles = []string{"replicated/internal/session/session.go", "host/internal/history/dates.go"}
 
 func wallTimes(t *tree) []violation {
 	var found []violation

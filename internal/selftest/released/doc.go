@@ -47,7 +47,8 @@
 //   - values-*.zip have the values of samples_test.go as commands and results of
 //     Typed, states of a Value, keys, references and registers. The transcripts show
 //     the stored bytes, and what the release read from them. Each fixture has its
-//     own time zone, which the test sets.
+//     own time zone, which the test sets. Keys, registers and results are now read
+//     without that zone: see withFixedZones.
 //   - clips-*.zip have hashes of results of Typed. Those in dd5ee4ed-old-json are from
 //     release 6 with the encoding/json of Go 1.26, which spells some results
 //     differently. No node may take that for a divergence.
@@ -67,7 +68,8 @@
 // from the checkout. For each service that has peers, except replicated/hashicorp,
 // it upgrades a cluster of processes one node at a time, under load. At each stage it
 // requires progress, and checks the service's promise. Where a service has remote
-// clients, one of each build runs through the whole upgrade.
+// clients, one of each build runs through the whole upgrade. Most cases end with the
+// finalization. The case values also has a rollback, and values that release 7 changes.
 // TestRollingUpgradeFromRelease6 checks that nodes and clients of release 6 are
 // refused, and that both ways to upgrade in that error keep the data. Both tests run
 // only on request:
@@ -94,7 +96,7 @@
 // maps with keys of a float or interface type. A node takes such a stored result for
 // a changed one.
 //
-// No rolling upgrade has a downgrade, a partition, a power loss or a witness. Members
+// Only replicated is rolled back. No rolling upgrade has a partition, a power loss or a witness. Members
 // change during an upgrade only in kv and tenet-kv, and the client port of tenet-kv
 // has no TLS.
 //

@@ -36,6 +36,8 @@ type rolling struct {
 	compact func(*processes)
 	// persistent means that a node loads no snapshot of its own when it starts.
 	persistent bool
+	// isNeverFinal means that the service needs no finalization.
+	isNeverFinal bool
 }
 
 func (r rolling) run(t *testing.T, old, current program) {
@@ -69,6 +71,9 @@ func (r rolling) run(t *testing.T, old, current program) {
 	}
 
 	r.upgrade(c, old, current)
+	if !r.isNeverFinal {
+		c.finalize() // the old client stays
+	}
 	if r.claims {
 		claims.outlive(c.startClient(old))
 	}

@@ -82,6 +82,7 @@ func upgradeServer(t *testing.T, old, current program) {
 	c.enableAuth()
 	// A server resumes from its database, so it loads no snapshot of its own.
 	rolling{compact: (*processes).padKV, persistent: true}.upgrade(c.processes, old, current)
+	c.finalize()
 
 	c.named = true
 	for _, id := range c.peers.IDs() {

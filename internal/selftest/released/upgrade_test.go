@@ -20,7 +20,7 @@ var lastRelease = release15c13a1f2
 var (
 	allServices = target{
 		module: ".",
-		files:  "serve config plain journal bft kv cluster weak claims locks counters leaderless commit gossip",
+		files:  "serve config plain journal values bft kv cluster weak claims locks counters leaderless commit gossip",
 	}
 	plainNode    = target{module: ".", files: "serve config plain"}
 	compatServer = target{module: "compat/raft", files: "serve compat"}
@@ -78,12 +78,13 @@ var upgradeCases = []upgradeCase{
 		command: "journal --strategy replay", log: true, remote: true, workloads: registerLoads,
 		atEachStage: actions{(*processes).activate},
 	}.run},
+	{"values", allServices, upgradeValues},
 	{"join-raft", allServices, mixJoiners("raft")},
 	{"join-multipaxos", allServices, mixJoiners("multipaxos")},
 	{"compat-raft", compatServer, upgradeCompat},
 
 	{"bft", allServices, rolling{
-		command: "bft", nodes: 4, remote: true, workloads: registerLoads, atEachStage: actions{(*processes).awaitCheckpoints},
+		command: "bft", nodes: 4, isNeverFinal: true, remote: true, workloads: registerLoads, atEachStage: actions{(*processes).awaitCheckpoints},
 	}.run},
 	{"register", allServices, rolling{command: "register", workloads: registerLoads}.run},
 	{"benor", allServices, rolling{command: "benor", workloads: workloads{newDecisionsLoad}}.run},
@@ -96,9 +97,9 @@ var upgradeCases = []upgradeCase{
 	{"counters", allServices, rolling{command: "counters", remote: true, workloads: counterLoads}.run},
 	{"counters-tls", allServices, rolling{command: "counters", tls: true, remote: true, workloads: counterLoads}.run},
 
-	{"detector", allServices, rolling{command: "detector", workloads: workloads{newMembersLoad}}.run},
+	{"detector", allServices, rolling{command: "detector", isNeverFinal: true, workloads: workloads{newMembersLoad}}.run},
 	{"detector-heartbeats-tls", allServices, rolling{
-		command: "detector --heartbeats --cluster tenet", tls: true, workloads: workloads{newMembersLoad},
+		command: "detector --heartbeats --cluster tenet", tls: true, isNeverFinal: true, workloads: workloads{newMembersLoad},
 	}.run},
 	{"gossip", allServices, mixGossip("")},
 	{"gossip-encrypted", allServices, mixGossip("0123456789abcdef")},

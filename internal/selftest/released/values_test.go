@@ -44,6 +44,14 @@ func setMachineZone(t *testing.T, name string) {
 	*time.Local = *zone
 }
 
+// These do nothing in the writer, whose release has only one form of a result or a state.
+var (
+	// asRecorded returns the text of a result that replays compare.
+	asRecorded = func(result string) string { return result }
+	// asUpgraded makes a Value that of a node whose upgrade is not final.
+	asUpgraded = func(any) {}
+)
+
 // samples are values of one type. The release has stored each of them in every way
 // that it did not refuse: as a command and a result of Typed, as the state of a
 // Value, in a key, and in a register.
@@ -167,7 +175,8 @@ func (s samples[T]) resultWitness() *witness {
 	return &witness{apply: func(command string) (result, note string) {
 		var typed replicated.Typed[int, T]
 		result = typed.Apply(command, func(position int) (T, error) { return s.values[position], nil })
-		return result, fmt.Sprintf("result %s %+q: %s", command, result, describeRead(typed.Decode(result)))
+		recorded := asRecorded(result)
+		return result, fmt.Sprintf("result %s %+q: %s", command, recorded, describeRead(typed.Decode(recorded)))
 	}}
 }
 
@@ -256,6 +265,7 @@ func (s samples[T]) dumpState(stores *valueStores, position int) {
 	}
 	require.NoError(stores, err)
 	var restored replicated.Value[T]
+	asUpgraded(&restored)
 	require.NoError(stores, restored.Restore(bytes.NewReader(stored)))
 	stores.printf("state %d %+q: %s", position, stored, describe(restored.State))
 	// Verify compares the bytes of a restored replica with those of one that has run on.

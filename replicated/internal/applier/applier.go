@@ -60,6 +60,8 @@ type Config struct {
 	Runs *shared.Table
 	// Shares means that the application asks for shared entries, so its speed is measured.
 	Shares bool
+	// IsFinal is host.Host.IsFinal. It is called only for a command that Typed cannot decode.
+	IsFinal func() bool
 	// SnapshotBytes and CommitDelay are as in replicated.Config.
 	SnapshotBytes int64
 	CommitDelay   time.Duration

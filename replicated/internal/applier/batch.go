@@ -8,8 +8,6 @@ import (
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
-	"github.com/tenet-go/tenet/internal/typedresult"
-	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -51,11 +49,8 @@ type batch struct {
 	// further counts the commands of shared entries, except for the first of each.
 	further int
 	// During flush, entries[:applied] have their outcomes, and entries[:finished]
-	// have been passed on. mark precedes the last call of the replica.
+	// have been passed on.
 	applied, finished int
-	mark              undecoded.Mark
-	// typed precedes the current run.
-	typed typedresult.Mark
 	// hasher, hashes and loose are scratch space of finishRun.
 	hasher        resulthash.Hasher
 	hashes, loose []uint64

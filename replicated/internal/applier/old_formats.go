@@ -1,6 +1,7 @@
 package applier
 
 import (
+	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -11,7 +12,7 @@ func (a *Applier) dropAmbiguousHashes(entries []rsm.Logged, exact, loose []uint6
 	for i := range entries {
 		e := &entries[i]
 		isTyped := exact[i] != loose[i]
-		if !isTyped || !resulthash.HasTwoSpellings(e.Outcome.Result) {
+		if !isTyped || !resulthash.HasTwoSpellings(typedresult.Compared(e.Outcome.Result)) {
 			continue
 		}
 		// Release 6 had no shared entries.

@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -41,7 +42,6 @@ func (a *Applier) applyRun() error {
 	}
 	a.outbox.expect(b.requests[b.applied])
 
-	b.typed = typedresult.Now()
 	failure := a.applyMeasured()
 	// The results before a failure are valid.
 	if err := a.finishRun(); err != nil {
@@ -124,7 +124,6 @@ func (a *Applier) applyNext(n int) error {
 	b := &a.batch
 	from, to := b.applied, b.applied+n
 	a.reportBatch(b.entries[from:to])
-	b.mark = undecoded.Now()
 	var err error
 	if a.config.Trace != nil {
 		err = a.applyTraced(from, to)
@@ -173,7 +172,7 @@ func (a *Applier) finishRun() error {
 	}
 	loose := a.looseHashes(entries)
 	if check := a.config.Check; check != nil {
-		err := check(Results{Entries: entries, Hashes: b.hashes, Loose: loose, Requests: requests, Mark: b.mark})
+		err := check(Results{Entries: entries, Hashes: b.hashes, Loose: loose, Requests: requests})
 		if err != nil {
 			return a.poison(err)
 		}
@@ -195,30 +194,51 @@ func (a *Applier) mayHaveSkipped(e *rsm.Logged) bool {
 
 func (a *Applier) exactHash(e *rsm.Logged) uint64 {
 	hasher := &a.batch.hasher
-	if together := a.config.Runs.Find(e.Index); together != nil {
-		return hasher.HashRun(e.Index, e.Outcome, together.Results)
+	compared := e.Outcome
+	together := a.config.Runs.Find(e.Index)
+	if together == nil {
+		compared.Result = typedresult.Compared(compared.Result)
+		return hasher.Hash(e.Index, compared)
 	}
-	return hasher.Hash(e.Index, e.Outcome)
+	if together.IsRevised {
+		compared.Result = shared.Join(together.Results)
+	}
+	return hasher.HashRun(e.Index, compared, together.Results)
 }
 
 // looseHashes returns the loose hashes of a run whose exact ones are in hashes.
 func (a *Applier) looseHashes(entries []rsm.Logged) []uint64 {
 	b := &a.batch
-	notes := b.typed.Since()
-	if notes.Empty() {
-		return b.hashes
-	}
 	b.loose = append(b.loose[:0], b.hashes...)
 	for i, exact := range b.hashes {
-		if exact == 0 {
-			continue
-		}
-		e := &entries[i]
-		if together := a.config.Runs.Find(e.Index); together != nil {
-			b.loose[i] = b.hasher.LooseRun(e.Index, exact, together.Results, notes.Has)
-		} else if notes.Has(e.Outcome.Result) {
-			b.loose[i] = resulthash.Loose(e.Index, exact, e.Outcome.Result)
+		if exact != 0 {
+			b.loose[i] = a.looseHash(&entries[i], exact)
 		}
 	}
 	return b.loose
+}
+
+func (a *Applier) looseHash(e *rsm.Logged, exact uint64) uint64 {
+	var loose uint64
+	var skips resulthash.Skips
+	if together := a.config.Runs.Find(e.Index); together != nil {
+		loose = a.batch.hasher.LooseRun(e.Index, exact, together.Results)
+		skips = resulthash.SkipsOf(exact)
+	} else {
+		loose = resulthash.Loose(e.Index, exact, typedresult.Compared(e.Outcome.Result))
+		if e.Outcome.Result == undecoded.Result {
+			skips = 1
+		}
+	}
+	switch {
+	case skips == 0:
+		return loose
+	case uint32(skips) != a.config.Runs.Complaint(e.Index).Positions:
+		// The application itself has returned "?", and a loose hash would deny that.
+		return exact
+	case a.config.IsFinal():
+		return resulthash.CertainSkip(loose)
+	default:
+		return loose // as release 7 expects it
+	}
 }

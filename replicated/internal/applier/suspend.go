@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -19,8 +18,6 @@ type Results struct {
 	Hashes, Loose []uint64
 	// Requests has this node's request for each entry, or 0.
 	Requests []machine.RequestID
-	// Mark precedes any call of the application that has returned undecoded.Result.
-	Mark undecoded.Mark
 }
 
 // Suspend lets Config.Prepare and Check wait for other nodes. The state may be wrong until

@@ -3,10 +3,10 @@ package replay
 import (
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
@@ -51,6 +51,14 @@ func (d *Difference) Error() string {
 	return fmt.Sprintf("the command at log index %d has another result than when it was first executed", d.Index)
 }
 
+// Revival means that Typed has decoded a command that was skipped at first, and that the
+// node could not prevent or undo that. See shared.Skip.
+type Revival struct{ Index uint64 }
+
+func (r *Revival) Error() string {
+	return fmt.Sprintf("this build decodes the command at log index %d, although its caller was told that it could not be decoded", r.Index)
+}
+
 // Config configures a Checker.
 type Config struct {
 	GroupID uint64
@@ -62,6 +70,8 @@ type Config struct {
 	// Persistent means that the application commits each result to a database.
 	Persistent bool
 	Journal    *Journal
+	// IsFinal is host.Host.IsFinal.
+	IsFinal func() bool
 	// Runs is applier.Config.Runs.
 	Runs *shared.Table
 	// Suspend is applier.Applier.Suspend.
@@ -75,8 +85,6 @@ type Checker struct {
 	peers  *Peers // nil before the node runs
 	// copied means that the leader's record was requested after the start.
 	copied bool
-	// rejected has the entries and commands that Prepare has marked.
-	rejected []string
 	// awaited is the index about which the peers are being asked, or 0.
 	awaited atomic.Uint64
 
@@ -130,63 +138,49 @@ func (c *Checker) Prepare(entries []rsm.Logged) {
 			break
 		}
 		hash := journal.get(e.Index)
-		if run := c.config.Runs.Find(e.Index); run != nil {
-			c.rejectSkips(run, e.Data, hash)
-		} else if isSkip(e.Index, hash) {
-			e.Data = c.reject(e.Data)
+		skips := c.skipsOf(e.Index, hash)
+		if skips == 0 {
+			continue
 		}
-	}
-}
-
-// rejectSkips marks the commands of a shared entry that its recorded hash lists.
-func (c *Checker) rejectSkips(run *shared.Run, entry string, hash uint64) {
-	skips := resulthash.SkipsOf(hash)
-	if skips == 0 {
-		return
-	}
-	// The record may be that of another log, such as the one before a recovery.
-	command, _ := proposal.Command(entry)
-	if !resulthash.IsOf(hash, command.Session, command.Seq) {
-		return
-	}
-	for position, text := range run.Commands {
-		// An empty text has no memory that could be marked.
-		if skips.Has(position) && text != "" {
-			run.Commands[position] = c.reject(text)
+		// The record may be that of another log, such as the one before a recovery.
+		if command, _ := proposal.Command(e.Data); !resulthash.IsOf(hash, command.Session, command.Seq) {
+			continue
 		}
+		// Until the upgrade is final, each copy of the leader's record looks certain.
+		isCertain := resulthash.IsLoose(hash) && c.config.IsFinal()
+		c.config.Runs.Skip(e.Index, shared.Skip{Positions: uint32(skips), Certain: isCertain})
 	}
 }
 
-// reject returns a copy of a text that Typed does not decode.
-func (c *Checker) reject(text string) string {
-	marked := strings.Clone(text)
-	undecoded.Reject(marked)
-	c.rejected = append(c.rejected, marked)
-	return marked
-}
-
-// Release undoes Prepare. Check calls it, so only an applier that ends must.
-func (c *Checker) Release() {
-	for _, entry := range c.rejected {
-		undecoded.Release(entry)
+// skipsOf returns the commands of an entry that a recorded hash shows as skipped.
+func (c *Checker) skipsOf(index, hash uint64) resulthash.Skips {
+	if c.config.Runs.Find(index) != nil {
+		return resulthash.SkipsOf(hash)
 	}
-	c.rejected = nil
+	if isSkip(index, hash) {
+		return 1
+	}
+	return 0
 }
 
-// Check is applier.Config.Check. The error is a *Refusal, a *Difference, a
+// Check is applier.Config.Check. The error is a *Refusal, a *Revival, a *Difference, a
 // *Contradiction or ErrStopped.
 func (c *Checker) Check(results applier.Results) error {
-	c.Release()
 	// Usually all commands were decoded, and there are no earlier results to compare.
-	decoded := results.Mark == undecoded.Now()
+	decoded := !c.config.Runs.HasComplaints()
 	if decoded && c.config.Journal.extend(results.Entries[0].Index, results.Loose) {
 		return nil
 	}
 	contradicted := c.config.Journal.contradicted()
 	for i, hash := range results.Hashes {
 		e := &results.Entries[i]
-		r := result{index: e.Index, text: e.Outcome.Result, Pair: resulthash.Pair{Exact: hash, Loose: results.Loose[i]}}
-		r.run = c.config.Runs.Find(e.Index)
+		r := result{
+			index:     e.Index,
+			text:      typedresult.Compared(e.Outcome.Result),
+			complaint: c.config.Runs.Complaint(e.Index),
+			run:       c.config.Runs.Find(e.Index),
+			Pair:      resulthash.Pair{Exact: hash, Loose: results.Loose[i]},
+		}
 		if e.Index == contradicted && !c.config.Tolerant {
 			if err := c.checkContradicted(r); err != nil {
 				return err
@@ -194,8 +188,8 @@ func (c *Checker) Check(results applier.Results) error {
 		}
 		var err error
 		// The hash is 0 unless the application was called.
-		if hash != 0 && r.hasSkipped(results.Mark) {
-			err = c.checkUndecodable(r, results.Mark.Reason(e.Data), results.Requests[i] != 0)
+		if hash != 0 && r.hasSkipped() {
+			err = c.checkUndecodable(r, r.complaint.Reason, results.Requests[i] != 0)
 		} else {
 			first := c.config.Journal.add(e.Index, r.Loose)
 			err = c.compare(r, first)
@@ -229,6 +223,9 @@ func (c *Checker) compare(r result, first uint64) error {
 	}
 	index := r.index
 	difference := Difference{Index: index, WasSkipped: r.revives(first)}
+	if difference.WasSkipped && r.isDecoded() {
+		return &Revival{Index: index}
+	}
 	if c.config.Strict {
 		return &difference
 	}

@@ -66,7 +66,7 @@ func (p *Peers) copyLeader(j *Journal, index uint64) {
 			missed++
 			continue
 		}
-		copyVerdicts(j, answer)
+		copyVerdicts(j, answer, p.config.IsFinal())
 		if !answer.Full() {
 			return
 		}
@@ -76,10 +76,14 @@ func (p *Peers) copyLeader(j *Journal, index uint64) {
 
 // copyVerdicts leaves out the results of executed commands. They may be those of an earlier
 // build, which every node has since replaced by a snapshot.
-func copyVerdicts(j *Journal, answer compare.Answer) {
+func copyVerdicts(j *Journal, answer compare.Answer, isFinal bool) {
 	for index := answer.From + 1; index <= answer.End(); index++ {
 		hash := answer.Hash(index)
-		if !isSkip(index, hash) {
+		switch {
+		case isSkip(index, hash):
+		case isFinal:
+			hash = resulthash.OnlySkipsAsRecorded(hash)
+		default:
 			hash = resulthash.OnlySkips(hash)
 		}
 		j.add(index, hash)

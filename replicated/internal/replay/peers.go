@@ -57,7 +57,7 @@ func (c command) compareWith(earlier uint64) finding {
 	switch {
 	case earlier == 0 || resulthash.CommandsDiffer(earlier, c.hash):
 		return unknown
-	case earlier == c.hash:
+	case !resulthash.ResultsDiffer(earlier, c.hash):
 		return skipped
 	case c.isShared && resulthash.SkipsOf(c.hash)&^resulthash.SkipsOf(earlier) == 0:
 		return skipped
@@ -92,6 +92,8 @@ type PeersConfig struct {
 	// Connected reports whether the outgoing connection to a node is up.
 	Connected func(machine.NodeID) bool
 	Stopped   <-chan struct{}
+	// IsFinal is host.Host.IsFinal.
+	IsFinal func() bool
 }
 
 // Peers finds out what other nodes have done with a command. It is for one goroutine.

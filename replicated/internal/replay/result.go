@@ -1,8 +1,9 @@
 package replay
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/internal/typedresult"
-	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 	"github.com/tenet-go/tenet/replicated/internal/shared"
 )
@@ -10,7 +11,10 @@ import (
 // result is what the application has just returned for an entry.
 type result struct {
 	index uint64
-	text  string
+	// text is the result as replicas compare it.
+	text string
+	// complaint is the zero value if all commands were decoded.
+	complaint shared.Complaint
 	// run is nil unless the entry is a shared one.
 	run *shared.Run
 	resulthash.Pair
@@ -21,26 +25,19 @@ func (r result) matches(hash uint64) bool {
 	if hash == r.Exact || hash == r.Loose {
 		return true
 	}
-	// This build may return the same bytes in another way than from Typed.
-	return resulthash.IsLoose(hash) && hash == r.asTyped()
+	// The record may be from before the upgrade was final, or from after that.
+	return r.hasSkipped() && resulthash.CertainSkip(hash) == resulthash.CertainSkip(r.Exact)
 }
 
-// asTyped returns the loose hash that the result would have as one of Typed.
-func (r result) asTyped() uint64 {
-	if r.run == nil {
-		return resulthash.Loose(r.index, r.Exact, r.text)
-	}
-	var hasher resulthash.Hasher
-	return hasher.LooseRun(r.index, r.Exact, r.run.Results, typedresult.HasVariants)
-}
+// hasSkipped reports whether a command could not be decoded.
+func (r result) hasSkipped() bool { return r.complaint.Positions != 0 }
 
-// hasSkipped reports whether a command could not be decoded. mark precedes the call of
-// the application.
-func (r result) hasSkipped(mark undecoded.Mark) bool {
+// isDecoded reports whether Typed may have decoded one of the commands.
+func (r result) isDecoded() bool {
 	if r.run == nil {
-		return mark.Failed(r.text)
+		return typedresult.IsDecoded(r.text)
 	}
-	return resulthash.SkipsOf(r.Exact) != 0 && mark.Failed(undecoded.Result)
+	return slices.ContainsFunc(r.run.Results, typedresult.IsDecoded)
 }
 
 // revives reports whether a command has taken effect that was skipped at first. first is

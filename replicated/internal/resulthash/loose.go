@@ -6,11 +6,18 @@ import "github.com/tenet-go/tenet/internal/typedresult"
 // releases up to 6 stored. The loose one covers the meaning of a result of Typed:
 // see package typedresult. For any other result, the two are equal.
 
-// Loose returns the loose hash of a result of Typed that has this exact hash.
+// Loose returns the loose hash of a result that has this exact hash.
 func Loose(index, exact uint64, result string) uint64 {
-	meaning := Mix(Mix(index) ^ typedresult.Meaning(result))
-	return WithMeaning(exact, meaning)
+	meaning, isTyped := typedresult.Meaning(result)
+	if !isTyped {
+		return exact
+	}
+	return WithMeaning(exact, Mix(Mix(index)^meaning))
 }
+
+// CertainSkip returns the loose hash of an entry whose result "?", or whose Skips, are from
+// Typed. It is the only loose hash with these bits of a result.
+func CertainSkip(hash uint64) uint64 { return hash &^ exactBit }
 
 // WithMeaning returns a loose hash that has the command of one hash, and the result of
 // another.

@@ -65,15 +65,14 @@ func (h *Hasher) HashRun(index uint64, o rsm.Outcome, results []string) uint64 {
 	return withSkips(h.Hash(index, o), SkipsIn(results))
 }
 
-// LooseRun is Loose for a shared entry. isTyped reports whether a result is one of Typed.
-// Without such a result, LooseRun returns the exact hash.
-func (h *Hasher) LooseRun(index, exact uint64, results []string, isTyped func(string) bool) uint64 {
+// LooseRun is Loose for a shared entry.
+func (h *Hasher) LooseRun(index, exact uint64, results []string) uint64 {
 	anyTyped := false
 	sum := Mix(index)
 	for _, result := range results {
-		if isTyped(result) {
+		if meaning, isTyped := typedresult.Meaning(result); isTyped {
 			anyTyped = true
-			sum = Mix(sum ^ typedresult.Meaning(result))
+			sum = Mix(sum ^ meaning)
 		} else {
 			sum = Mix(sum ^ uint64(len(result))<<32 ^ uint64(h.checksum(result)))
 		}
@@ -96,6 +95,10 @@ func OnlySkips(hash uint64) uint64 {
 	return hash &^ (restBits | exactBit)
 }
 
+// OnlySkipsAsRecorded is OnlySkips, but Skips that were not certain stay so. Release 7 would take
+// the result for an exact hash. See CertainSkip.
+func OnlySkipsAsRecorded(hash uint64) uint64 { return OnlySkips(hash) | hash&exactBit }
+
 // IsOnlySkips reports whether a hash looks like a result of OnlySkips, and so has no
-// result to compare. That is also true for 0, and for one in 65,536 other loose hashes.
-func IsOnlySkips(hash uint64) bool { return hash == OnlySkips(hash) }
+// result to compare. That is also true for 0, and for one in 65,536 other hashes.
+func IsOnlySkips(hash uint64) bool { return hash == OnlySkipsAsRecorded(hash) }

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
@@ -17,7 +16,7 @@ import (
 func hashesOfRun(index uint64, results ...string) Pair {
 	var h Hasher
 	exact := h.HashRun(index, rsm.Outcome{Kind: rsm.Applied, Session: 2, Seq: 3, Result: shared.Join(results)}, results)
-	return Pair{Exact: exact, Loose: h.LooseRun(index, exact, results, typedresult.HasVariants)}
+	return Pair{Exact: exact, Loose: h.LooseRun(index, exact, results)}
 }
 
 func TestTheHashOfARunListsExactlyItsUndecodableCommands(t *testing.T) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/typedresult"
+	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -13,15 +15,19 @@ import (
 type Run struct {
 	Index uint64
 	// Commands share no memory, so an application that keeps one does not keep its
-	// neighbors. They may be replaced by copies.
+	// neighbors.
 	Commands []string
-	// Results has those of the commands that were executed so far, as the application
-	// has returned them. It stays empty for a retry.
+	// Results has those of the commands that were executed so far, as replicas compare
+	// them. It stays empty for a retry.
 	Results []string
+	// IsRevised means that the entry's result is not the Join of those. See
+	// typedresult.Revised.
+	IsRevised bool
 }
 
 // Table has the runs among the entries that are being applied. The text of a command
-// cannot show that it is a run, because any bytes are a valid command.
+// cannot show that it is a run, because any bytes are a valid command. All commands pass
+// through it, so it also keeps some from the application: see skips.go.
 //
 // It is not safe for concurrent use. A nil Table has no runs.
 type Table struct {
@@ -29,6 +35,11 @@ type Table struct {
 	// texts is the memory of the runs' slices, and calls is scratch space of ApplyBatch.
 	texts []string
 	calls []rsm.Call
+
+	// skips and complaints are by log index.
+	skips      map[uint64]Skip
+	complaints map[uint64]Complaint
+	origin     origin
 }
 
 // Add records that the entry at an index is a run with this Data, and returns the number
@@ -68,70 +79,104 @@ func (t *Table) Find(index uint64) *Run {
 	return &t.runs[at]
 }
 
-// Clear forgets all runs.
+// Clear forgets all runs, skips and complaints.
 func (t *Table) Clear() {
 	clear(t.runs)
 	clear(t.texts)
+	clear(t.skips)
+	clear(t.complaints)
 	t.runs = t.runs[:0]
 	t.texts = t.texts[:0]
 	t.calls = t.calls[:0] // ApplyBatch has cleared them
 }
 
 // Apply passes a command to an application, or each command of a run.
-func (t *Table) Apply(app rsm.Applier, index uint64, command string) string {
+func (t *Table) Apply(app rsm.StateMachine, index uint64, command string) string {
+	if t == nil {
+		return undecoded.WithoutComplaint(app.Apply(index, command))
+	}
 	run := t.Find(index)
 	if run == nil {
-		return app.Apply(index, command)
+		return t.applyOne(app, index, 0, command)
 	}
-	for _, command := range run.Commands {
-		run.Results = append(run.Results, app.Apply(index, command))
+	for position, command := range run.Commands {
+		run.Results = append(run.Results, t.applyOne(app, index, position, command))
 	}
-	return Join(run.Results)
+	return run.finish()
+}
+
+// finish returns the result of a run whose Results are still those for the callers.
+func (r *Run) finish() string {
+	joined := Join(r.Results)
+	for i, result := range r.Results {
+		if compared := typedresult.Compared(result); len(compared) != len(result) {
+			r.Results[i] = compared
+			r.IsRevised = true
+		}
+	}
+	return joined
 }
 
 // ApplyBatch is Apply for a batch. The application gets all commands in one call.
 func (t *Table) ApplyBatch(app rsm.Batcher, batch []rsm.Call) error {
-	if t == nil || len(t.runs) == 0 {
-		return app.ApplyBatch(batch)
+	if t == nil {
+		return new(Table).ApplyBatch(app, batch)
 	}
-	calls := t.divide(batch)
-	defer clear(calls)
-	if err := app.ApplyBatch(calls); err != nil {
-		return err
+	calls := batch
+	if len(t.runs) > 0 || len(t.skips) > 0 {
+		calls = t.divide(batch)
+		defer clear(calls)
+	}
+	if len(calls) > 0 {
+		if err := app.ApplyBatch(calls); err != nil {
+			return err
+		}
 	}
 	t.join(batch, calls)
 	return nil
 }
 
-// divide returns one call for each command of a batch.
+// divide returns one call for each command of a batch that is not left out.
 func (t *Table) divide(batch []rsm.Call) []rsm.Call {
 	t.calls = t.calls[:0]
+	add := func(index uint64, position int, command string) {
+		if _, isCertain := t.skipOf(index, position); !isCertain {
+			t.calls = append(t.calls, rsm.Call{Index: index, Command: command})
+		}
+	}
 	for _, call := range batch {
 		run := t.Find(call.Index)
 		if run == nil {
-			t.calls = append(t.calls, call)
+			add(call.Index, 0, call.Command)
 			continue
 		}
-		for _, command := range run.Commands {
-			t.calls = append(t.calls, rsm.Call{Index: call.Index, Command: command})
+		for position, command := range run.Commands {
+			add(call.Index, position, command)
 		}
 	}
 	return t.calls
 }
 
-// join sets the results of a batch from those of the calls that divide has returned.
+// join sets the results of a batch from those of the calls that the application has got.
 func (t *Table) join(batch, calls []rsm.Call) {
+	next := func(index uint64, position int) string {
+		if _, isCertain := t.skipOf(index, position); isCertain {
+			return t.takeComplaint(index, position, undecoded.Because(skippedBefore))
+		}
+		result := calls[0].Result
+		calls = calls[1:]
+		return t.takeComplaint(index, position, result)
+	}
 	for i := range batch {
-		run := t.Find(batch[i].Index)
+		index := batch[i].Index
+		run := t.Find(index)
 		if run == nil {
-			batch[i].Result = calls[0].Result
-			calls = calls[1:]
+			batch[i].Result = next(index, 0)
 			continue
 		}
-		for _, call := range calls[:len(run.Commands)] {
-			run.Results = append(run.Results, call.Result)
+		for position := range run.Commands {
+			run.Results = append(run.Results, next(index, position))
 		}
-		batch[i].Result = Join(run.Results)
-		calls = calls[len(run.Commands):]
+		batch[i].Result = run.finish()
 	}
 }

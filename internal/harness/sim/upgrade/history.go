@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/standalone"
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -168,8 +169,8 @@ func (h *history) varies(b build, position int, one, other outcome) *finding {
 
 // contrast says how two outcomes at a position differ.
 func (h *history) contrast(position int, nameA string, a outcome, nameB string, b outcome) string {
-	if !a.result.Equal(b.result) {
-		resultA, resultB := difference.Texts(a.result.Text, b.result.Text)
+	if !typedresult.Equal(a.result, b.result) {
+		resultA, resultB := difference.Texts(a.result, b.result)
 		return fmt.Sprintf("for %v, %s returns %s, but %s returns %s", h.log[position-1], nameA, resultA, nameB, resultB)
 	}
 	when := "before the first command"
@@ -206,7 +207,7 @@ func (h *history) compareBuilds(position int) *finding {
 			"Logs keep old commands, so the new build must still decode them: see docs/build/upgrades.md", e, after.complaint)
 	case before.complaint != "" && after.complaint == "":
 		return found(decodable, "the old build cannot decode %v, which the new build executes: %s. %s", e, before.complaint, h.remedy(e))
-	case !before.result.Equal(after.result):
+	case !typedresult.Equal(before.result, after.result):
 		return found(equalResults, "%s. %s", contrast, h.remedy(e))
 	}
 	return found(equalStates, "%s. %s", contrast, h.remedy(e))

@@ -28,7 +28,7 @@ func (p *Pair) newInstance(b build) instance {
 
 // outcome is what an instance shows after a command, or after Restore.
 type outcome struct {
-	result typedresult.Result
+	result string
 	// complaint is the decoder's, if the command was undecodable.
 	complaint string
 	// state is empty in a reference, which would otherwise keep each state of a run.
@@ -38,7 +38,7 @@ type outcome struct {
 
 // equal compares the results as nodes do.
 func (o outcome) equal(other outcome) bool {
-	return o.result.Equal(other.result) && o.hash == other.hash
+	return typedresult.Equal(o.result, other.result) && o.hash == other.hash
 }
 
 var hashSeed = maphash.MakeSeed()
@@ -48,16 +48,12 @@ func (in instance) apply(e entry) (o outcome, _ *finding) {
 	if view := rsm.LogViewOf(in.app); view != nil {
 		view.SetLogView(e.index, e.version, e.time)
 	}
-	mark := undecoded.Now()
-	notes := typedresult.Now()
 	var result string
 	if err := guard(func() { result = ledger.ApplyAsViewed(in.app, e.index, e.command) }); err != nil {
 		return o, found(noPanic, "%v fails on %v: %v", in.build, e, err)
 	}
-	o.result = notes.Result(result)
-	if mark.Failed(result) {
-		o.complaint = mark.Reason(e.command)
-	}
+	o.result = undecoded.WithoutComplaint(result)
+	o.complaint, _ = undecoded.Complaint(result)
 	return o, nil
 }
 

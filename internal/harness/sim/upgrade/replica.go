@@ -40,7 +40,7 @@ func (r *replica) step(e entry) (string, *finding) {
 	if f != nil {
 		return "", f
 	}
-	return got.result.Text, r.compare(r.describe(got), want)
+	return got.result, r.compare(r.describe(got), want)
 }
 
 func (r *replica) snapshot() ([]byte, *finding) {

@@ -1,14 +1,12 @@
-package plain
+package codec
 
 import (
 	"bytes"
 	"encoding"
 	"encoding/json"
 	jsonv2 "encoding/json/v2"
-	"errors"
 	"fmt"
 	"reflect"
-	"time"
 
 	"github.com/tenet-go/tenet/internal/callback"
 )
@@ -49,6 +47,7 @@ func promotesMarshaler(t reflect.Type) bool {
 
 func (c *checker) describeMarshaler(s *shape, path string) {
 	t := s.goType
+	s.plan = planOf(t)
 	s.kind = textKind
 	if hasJSONMarshalers(t) {
 		s.kind = jsonKind
@@ -136,20 +135,4 @@ func marshalChecked(s *shape, v reflect.Value) ([]byte, error) {
 		return nil, fmt.Errorf("%v reads %.40q as another value than it wrote: correct its marshalers", s.goType, text)
 	}
 	return text, nil
-}
-
-// appendTime appends a time as encoding/json does, unless Restore would get another time.
-func appendTime(b []byte, t time.Time) ([]byte, error) {
-	zone := t.Location()
-	if zone != time.Local && zone.String() != "UTC" && zone.String() != "" {
-		return b, fmt.Errorf("the time is in the zone %v, of which only the offset would be stored: store its UTC()", zone)
-	}
-	if _, offset := t.Zone(); offset%60 != 0 {
-		return b, errors.New("the offset of the time's zone is not in whole minutes: store its UTC()")
-	}
-	quoted, err := t.AppendText(append(b, '"'))
-	if err != nil {
-		return b, fmt.Errorf("%w: store such a time as an integer", err)
-	}
-	return append(quoted, '"'), nil
 }

@@ -1,9 +1,8 @@
-package plain
+package codec
 
 import (
 	"cmp"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"math"
 	"reflect"
@@ -12,28 +11,14 @@ import (
 	"time"
 )
 
-// Encode returns the snapshot of a state.
-func Encode[T any](state *T) ([]byte, error) {
-	v := reflect.ValueOf(state).Elem()
-	out, err := new(encoder).state(v)
-	if errors.Is(err, errOmittedIsShared) {
-		// A reference needs a first occurrence. This is too rare to plan for in one pass.
-		return (&encoder{keepsEmptyMaps: true}).state(v)
-	}
-	return out, err
-}
-
-// Digest is Encode without what a harmless change of the application can alter: whether
-// an empty field is nil, which values are shared, and the zones of times.
-func Digest[T any](state *T) ([]byte, error) {
-	return (&encoder{forDigest: true}).state(reflect.ValueOf(state).Elem())
-}
-
 // encoder writes one state. All values that it is given are addressable.
 type encoder struct {
+	Limits
 	forDigest      bool
 	keepsEmptyMaps bool
 	checksRegions  bool
+	// arrays are those that several slices share, in the order of their addresses.
+	arrays []sharedArray
 
 	out     []byte
 	depth   int
@@ -47,8 +32,8 @@ func (e *encoder) state(v reflect.Value) ([]byte, error) {
 		return nil, r.err
 	}
 	e.visits = map[target]visit{}
-	e.checksRegions = r.hasPointers && !e.forDigest
-	e.noteRegion(region{start: v.Addr().Pointer(), size: v.Type().Size(), goType: v.Type()})
+	e.checksRegions = (r.hasPointers || e.keepsArrays()) && !e.forDigest
+	e.noteRegion(region{start: v.Addr().UnsafePointer(), size: v.Type().Size(), goType: v.Type(), isState: true})
 
 	var err error
 	if r.shape.kind == structKind {
@@ -85,8 +70,8 @@ func (e *encoder) value(s *shape, v reflect.Value) (isZero bool, _ error) {
 	case jsonKind, textKind:
 		return e.marshaled(s, v)
 	default:
-		if e.depth == maxDepth {
-			return false, errTooDeep
+		if e.depth == e.maxDepth() {
+			return false, tooDeep(e.depth)
 		}
 		e.depth++
 		isZero, err := e.composite(s, v)
@@ -127,7 +112,11 @@ func (e *encoder) time(t time.Time) (isZero bool, err error) {
 	if e.forDigest {
 		t = t.UTC()
 	}
-	e.out, err = appendTime(e.out, t)
+	if e.ForRelease7 {
+		e.out, err = appendTimeForRelease7(e.out, t)
+	} else {
+		e.out, err = appendTime(e.out, t)
+	}
 	return t.IsZero() && t.Location() == time.UTC, err
 }
 
@@ -135,6 +124,9 @@ func (e *encoder) marshaled(s *shape, v reflect.Value) (isZero bool, _ error) {
 	text, err := marshalChecked(s, v)
 	if err != nil {
 		return false, err
+	}
+	if !e.ForRelease7 && !e.forDigest && s.plan.hasFixedZone(v) {
+		e.out = append(e.out, fixedZonesMarker...)
 	}
 	switch {
 	case losesNil(s, v, text):
@@ -144,7 +136,7 @@ func (e *encoder) marshaled(s *shape, v reflect.Value) (isZero bool, _ error) {
 	default:
 		e.out = append(e.out, text...)
 	}
-	// Decode leaves an omitted field zero. A digest is not decoded.
+	// DecodeState leaves an omitted field zero. A digest is not decoded.
 	mayOmit := s.zeroTextIsZero || e.forDigest
 	return v.IsZero() || mayOmit && s.zeroText != "" && s.zeroText == string(text), nil
 }
@@ -173,7 +165,7 @@ func (e *encoder) fields(s *shape, v reflect.Value, isOuter bool) (isZero bool, 
 	return isZero, nil
 }
 
-// field writes the value of a field, and reports whether Decode needs no such field.
+// field writes the value of a field, and reports whether DecodeState needs no such field.
 func (e *encoder) field(s *shape, v reflect.Value, isOuter bool) (omit bool, _ error) {
 	switch {
 	case s.kind == structKind && isOuter:
@@ -199,7 +191,7 @@ func (e *encoder) outerStruct(s *shape, v reflect.Value) (omit bool, _ error) {
 		return omit, err
 	}
 	// IsZero is also true of -0, so the encoder has the last word.
-	if isZero, _ := new(encoder).fields(s, v, false); isZero {
+	if isZero, _ := (&encoder{Limits: e.Limits}).fields(s, v, false); isZero {
 		// Only nil maps were written. A build that lacks the struct must see that it is empty.
 		e.out = append(e.out[:start], "null"...)
 	}
@@ -222,7 +214,14 @@ func (e *encoder) pointee(s *shape, v reflect.Value) error {
 }
 
 func (e *encoder) slice(s *shape, v reflect.Value) error {
-	e.noteRegion(region{start: v.Pointer(), size: uintptr(v.Len()) * s.elem.goType.Size(), goType: s.goType})
+	if array := e.sharedArrayOf(v); array != nil {
+		return e.window(s, v, array)
+	}
+	return e.wholeSlice(s, v)
+}
+
+func (e *encoder) wholeSlice(s *shape, v reflect.Value) error {
+	e.noteRegion(regionOfSlice(v))
 	if s.kind == sliceKind {
 		_, err := e.elements(s, v)
 		return err

@@ -1,4 +1,4 @@
-package plain
+package codec
 
 import (
 	"errors"
@@ -9,14 +9,21 @@ import (
 // rootName begins each path. It is the name of the field in replicated.Value.
 const rootName = "State"
 
-// maxDepth limits the nesting of a value, and so the stack. It is that of encoding/json.
-const maxDepth = 10_000
+const (
+	// maxJSONDepth is how deeply encoding/json nests values, and release 7 a state.
+	maxJSONDepth = 10_000
+	// maxStateDepth limits the nesting of a state, and so the stack. A pointer counts as a
+	// level, which it does not in JSON, and a state needs room around its deepest command.
+	maxStateDepth = 3 * maxJSONDepth
+)
 
-var errTooDeep = fmt.Errorf("the value is nested more than %d levels deep: use a slice instead of a chain of pointers", maxDepth)
+func tooDeep(depth int) error {
+	return fmt.Errorf("the value is nested more than %d levels deep: use a slice instead of a chain of pointers", depth)
+}
 
-// pathError is an error at a part of the state.
+// pathError is an error at a part of a state or a value.
 type pathError struct {
-	// steps lead from that part up to the state.
+	// steps lead from that part up to the whole.
 	steps []string
 	err   error
 }

@@ -1,4 +1,4 @@
-package plain
+package codec
 
 import (
 	"errors"
@@ -6,9 +6,9 @@ import (
 	"reflect"
 )
 
-// Prepare checks the type of an initial state and that the state is empty, and makes
+// PrepareState checks the type of an initial state and that the state is empty, and makes
 // its outer maps.
-func Prepare[T any](state *T) error {
+func PrepareState[T any](state *T) error {
 	r := rootOf(reflect.TypeFor[T]())
 	if r.err != nil {
 		return r.err

@@ -1,4 +1,4 @@
-package plain
+package codec
 
 import (
 	"cmp"
@@ -16,18 +16,26 @@ const retypeRemedy = "if the type has changed, change it back, or add the former
 // errMismatch means that the next value is not one of the Go type. decoder.value replaces it.
 var errMismatch = errors.New("the value has another type")
 
-// Decode returns the state of a snapshot. It fails rather than drop any of its data.
-func Decode[T any](snapshot string) (state T, _ error) {
-	r := rootOf(reflect.TypeFor[T]())
-	if r.err != nil {
-		return state, r.err
-	}
+// DecodeState returns the state of a snapshot. It fails rather than drop any of its data.
+func DecodeState[T any](snapshot string) (state T, _ error) {
 	d := decoder{scanner: scanner{text: snapshot}}
+	if err := d.state(reflect.ValueOf(&state).Elem()); err != nil {
+		var none T
+		return none, err
+	}
+	return state, nil
+}
+
+// state reads the whole text into a zero value.
+func (d *decoder) state(v reflect.Value) error {
+	r := rootOf(v.Type())
+	if r.err != nil {
+		return r.err
+	}
 	// Most snapshots have no references, and need no table of their targets.
-	if strings.Contains(snapshot, "&") {
+	if strings.Contains(d.text, "&") {
 		d.targets = map[int]reflect.Value{}
 	}
-	v := reflect.ValueOf(&state).Elem()
 	makeMaps(r.shape, v)
 
 	var err error
@@ -40,10 +48,9 @@ func Decode[T any](snapshot string) (state T, _ error) {
 		err = d.end()
 	}
 	if err != nil {
-		var none T
-		return none, within(rootName, err)
+		return within(rootName, err)
 	}
-	return state, nil
+	return nil
 }
 
 // decoder reads one state. It counts depth as the encoder does, so that it can read
@@ -51,7 +58,7 @@ func Decode[T any](snapshot string) (state T, _ error) {
 type decoder struct {
 	scanner
 	depth int
-	// targets has the pointers and maps by offset. They enter when they are complete,
+	// targets has the pointers, maps and shared arrays by offset. They enter when they are complete,
 	// so that no reference can make a cycle.
 	targets map[int]reflect.Value
 }
@@ -65,17 +72,22 @@ func (d *decoder) value(s *shape, v reflect.Value) error {
 		v.SetZero()
 		return nil
 	}
+	if isMarshaled && d.accept(fixedZonesMarker) {
+		defer s.plan.fixZones(v) // once it is read
+	}
 	var err error
 	switch s.kind {
 	case boolKind, intKind, uintKind, floatKind:
 		err = setScalar(s, v, d.token())
 	case stringKind, textKind:
 		err = d.quoted(s, v)
-	case timeKind, jsonKind:
+	case timeKind:
+		err = d.time(s, v)
+	case jsonKind:
 		err = d.unmarshaled(s, v)
 	default:
-		if d.depth == maxDepth {
-			return errTooDeep
+		if d.depth == maxStateDepth {
+			return tooDeep(d.depth)
 		}
 		d.depth++
 		err = d.composite(s, v)
@@ -137,6 +149,20 @@ func (d *decoder) quoted(s *shape, v reflect.Value) error {
 	return nil
 }
 
+// time reads a time. One in the form of JSON is read as by release 7, which takes an
+// offset for the machine's zone if that has the same.
+func (d *decoder) time(s *shape, v reflect.Value) error {
+	if !d.accept(exactTimePrefix) {
+		return d.unmarshaled(s, v)
+	}
+	t, ok := parseExactTime(d.token())
+	if !ok {
+		return errMismatch
+	}
+	v.Set(reflect.ValueOf(t))
+	return nil
+}
+
 func (d *decoder) unmarshaled(s *shape, v reflect.Value) error {
 	text, err := d.raw()
 	if err != nil {
@@ -159,6 +185,8 @@ func (d *decoder) composite(s *shape, v reflect.Value) error {
 		return nil
 	case s.kind == pointerKind || s.kind == mapKind:
 		return d.shared(s, v)
+	case s.goType.Kind() == reflect.Slice && d.accept(windowPrefix):
+		return d.window(s, v)
 	case s.kind == bytesKind:
 		return d.quoted(s, v)
 	case s.kind == structKind && d.accept("{"):

@@ -1,4 +1,4 @@
-package plain
+package codec
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"unsafe"
 )
 
 // target identifies what a pointer or a map refers to.
@@ -27,7 +28,7 @@ type visit struct {
 
 var (
 	errCycle = errors.New("the value contains itself: refer to the other part by a key or an index")
-	// errOmittedIsShared never leaves Encode.
+	// errOmittedIsShared never leaves EncodeState.
 	errOmittedIsShared = errors.New("an omitted map is shared")
 )
 
@@ -62,14 +63,14 @@ func (e *encoder) shared(s *shape, v reflect.Value) error {
 	if s.kind == mapKind {
 		err = e.entries(s, v)
 	} else {
-		e.noteRegion(region{start: t.address, size: t.elem.Size(), goType: s.goType})
+		e.noteRegion(region{start: v.UnsafePointer(), size: t.elem.Size(), goType: s.goType})
 		err = e.pointee(s, v)
 	}
 	e.visits[t] = visit{offset: offset}
 	return err
 }
 
-// omitOuterMap reports whether an outer map needs no encoding, because Decode makes it.
+// omitOuterMap reports whether an outer map needs no encoding, because DecodeState makes it.
 func (e *encoder) omitOuterMap(s *shape, v reflect.Value) bool {
 	if e.forDigest || e.keepsEmptyMaps || v.IsNil() || v.Len() > 0 {
 		return false
@@ -84,9 +85,18 @@ func (e *encoder) omitOuterMap(s *shape, v reflect.Value) bool {
 
 // region is the memory of the state itself, of a slice's elements, or of a pointer's target.
 type region struct {
-	start, size uintptr
-	goType      reflect.Type
+	start   unsafe.Pointer
+	size    uintptr
+	goType  reflect.Type
+	isState bool
 }
+
+func regionOfSlice(v reflect.Value) region {
+	return region{start: v.UnsafePointer(), size: uintptr(v.Len()) * v.Type().Elem().Size(), goType: v.Type()}
+}
+
+func (r region) begin() uintptr { return uintptr(r.start) }
+func (r region) end() uintptr   { return r.begin() + r.size }
 
 func (r region) isPointer() bool { return r.goType.Kind() == reflect.Pointer }
 
@@ -97,17 +107,17 @@ func (e *encoder) noteRegion(r region) {
 }
 
 // checkRegions fails if a pointer points to a field or an element of another part. After
-// a restore it would point to a copy. Slices may overlap each other.
+// a restore it would point to a copy. Slices may overlap each other. It sorts the regions.
 func checkRegions(regions []region) error {
-	slices.SortFunc(regions, func(a, b region) int { return cmp.Compare(a.start, b.start) })
+	slices.SortFunc(regions, func(a, b region) int { return cmp.Compare(a.begin(), b.begin()) })
 	var outer region // the one that reaches furthest so far
 	for _, r := range regions {
-		overlaps := r.start < outer.start+outer.size
+		overlaps := r.begin() < outer.end()
 		if overlaps && (r.isPointer() || outer.isPointer()) {
 			return fmt.Errorf("a %v and a %v overlap in memory, because a pointer points to a field or an element: "+
 				"store a key or an index instead of that pointer", outer.goType, r.goType)
 		}
-		if r.start+r.size > outer.start+outer.size {
+		if r.end() > outer.end() {
 			outer = r
 		}
 	}

@@ -1,4 +1,4 @@
-package plain
+package codec
 
 import (
 	"cmp"
@@ -44,6 +44,8 @@ type shape struct {
 	// zeroTextIsZero means that the unmarshaler makes the zero value of that text. That of
 	// a set may make an empty map instead, to which the application can add.
 	zeroTextIsZero bool
+	// plan finds the times within a type that has marshalers.
+	plan *plan
 }
 
 type field struct {
@@ -86,7 +88,9 @@ func (c *checker) refuse(path, format string, args ...any) {
 	c.problems = append(c.problems, fmt.Errorf("%s %s", path, fmt.Sprintf(format, args...)))
 }
 
-const moveOut = "move it out of the state, beside the Value"
+// moveOut is no advice for data: a field beside the Value is in no snapshot, so a node
+// that restores one would lack it.
+const moveOut = "if it is only a setting or a tool, such as a logger, make it a field of the application"
 
 func (c *checker) shapeOf(t reflect.Type, path string) *shape {
 	if s, known := c.shapes[t]; known {
@@ -143,7 +147,7 @@ func (c *checker) describe(s *shape, path string) {
 		c.refuse(path, "is an interface (%v), so Restore could not know its type: "+
 			"use a concrete type, or a struct with a pointer field for each type", t)
 	default:
-		c.refuse(path, "is a %v, which cannot be stored: use another type, or %s", t, moveOut)
+		c.refuse(path, "is a %v, which cannot be stored: use another type; %s", t, moveOut)
 	}
 }
 
@@ -197,13 +201,13 @@ func (c *checker) fieldsOf(t reflect.Type, path string) (fields []field) {
 		case f.Name == "_":
 			// It can hold nothing.
 		case tag == "-":
-			c.refuse(at, `has the tag json:"-", so a snapshot would lose it: remove the tag, or %s`, moveOut)
+			c.refuse(at, `has the tag json:"-", so a snapshot would lose it: remove the tag; %s`, moveOut)
 		case slices.Contains(strings.Split(options, ","), "string"):
 			c.refuse(at, `has the json option "string", which is not supported: remove the option`)
 		case isInline && f.Type.Kind() == reflect.Pointer:
 			c.refuse(at, "is an embedded pointer: give the field a name, or embed %v", f.Type.Elem())
 		case isSync(f.Type):
-			c.refuse(at, "is a %v, which is not data: use a plain type, since the node does the locking, or %s", f.Type, moveOut)
+			c.refuse(at, "is a %v, which is not data: use a plain type, since the node does the locking; %s", f.Type, moveOut)
 		case isInline && f.Type.Kind() == reflect.Struct && !hasMarshalers(f.Type):
 			for _, inner := range c.fieldsOf(f.Type, at) {
 				inner.goName = f.Name + "." + inner.goName
@@ -211,7 +215,8 @@ func (c *checker) fieldsOf(t reflect.Type, path string) (fields []field) {
 				fields = append(fields, inner)
 			}
 		case !f.IsExported():
-			c.refuse(at, "is unexported, so a snapshot would lose it: export it, give %v MarshalJSON and UnmarshalJSON, or %s", t, moveOut)
+			c.refuse(at, "is unexported, so a snapshot would lose it: export it, or give %v MarshalJSON and UnmarshalJSON, "+
+				"which may also rebuild an index from the other fields", t)
 		default:
 			fields = append(fields, field{name: cmp.Or(name, f.Name), goName: f.Name, index: f.Index, shape: c.shapeOf(f.Type, at)})
 		}

@@ -1,0 +1,129 @@
+package codec
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Slices of a state that overlap in memory still do after a restore. Each is written as
+// a window, which has the three indexes of a slice expression, and then the array:
+//
+//	slice/0:3:3/[1,2,3]   the first window on an array
+//	slice/1:2:3/&17       a further one, with the offset of that array in the snapshot
+const windowPrefix = "slice/"
+
+// sharedArray is the memory that overlapping slices cover.
+type sharedArray struct {
+	region
+	// offset is that of the array in the snapshot, or 0 until it is written.
+	offset int
+	// open means that it is still being written.
+	open bool
+}
+
+// sharedArrays returns the arrays among sorted regions that have several slices.
+func sharedArrays(regions []region) ([]sharedArray, error) {
+	var arrays []sharedArray
+	for len(regions) > 0 {
+		whole := regions[0]
+		count := 1
+		for ; count < len(regions) && regions[count].begin() < whole.end(); count++ {
+			next := regions[count]
+			if whole.isState || next.isState || whole.goType.Elem() != next.goType.Elem() {
+				return nil, fmt.Errorf("a %v and a %v overlap in memory, because a slice is made of an array in a field "+
+					"or an element: store slices.Clone of it", whole.goType, next.goType)
+			}
+			whole.size = max(whole.end(), next.end()) - whole.begin()
+		}
+		if count > 1 {
+			arrays = append(arrays, sharedArray{region: whole})
+		}
+		regions = regions[count:]
+	}
+	return arrays, nil
+}
+
+// sharedArrayOf returns the array that a slice shares with others, or nil.
+func (e *encoder) sharedArrayOf(slice reflect.Value) *sharedArray {
+	if len(e.arrays) == 0 {
+		return nil
+	}
+	r := regionOfSlice(slice)
+	// This is the first array that ends after the slice begins.
+	i, _ := slices.BinarySearchFunc(e.arrays, r.begin()+1, func(a sharedArray, address uintptr) int {
+		return cmp.Compare(a.end(), address)
+	})
+	if r.size == 0 || i == len(e.arrays) || r.begin() < e.arrays[i].begin() {
+		return nil
+	}
+	return &e.arrays[i]
+}
+
+// window writes a slice of a shared array.
+func (e *encoder) window(s *shape, v reflect.Value, array *sharedArray) error {
+	if array.open {
+		return errCycle
+	}
+	elemSize := s.elem.goType.Size()
+	length := int(array.size / elemSize)
+	low := int((v.Pointer() - array.begin()) / elemSize)
+	e.out = fmt.Appendf(e.out, "%s%d:%d:%d/", windowPrefix, low, low+v.Len(), min(low+v.Cap(), length))
+	if array.offset != 0 {
+		e.out = strconv.AppendInt(append(e.out, '&'), int64(array.offset), 10)
+		return nil
+	}
+
+	array.offset = len(e.out)
+	array.open = true
+	err := e.wholeSlice(s, reflect.SliceAt(s.elem.goType, array.start, length))
+	array.open = false
+	return err
+}
+
+// window reads a slice of a shared array, after its prefix.
+func (d *decoder) window(s *shape, v reflect.Value) error {
+	indexes, _, _ := strings.Cut(d.text[d.offset:], "/")
+	var low, high, limit int
+	if _, err := fmt.Sscanf(indexes, "%d:%d:%d", &low, &high, &limit); err != nil {
+		return errMismatch
+	}
+	d.offset += len(indexes)
+	if !d.accept("/") {
+		return errMismatch
+	}
+
+	array := reflect.New(s.goType).Elem()
+	if err := d.sharedArray(s, array); err != nil {
+		return err
+	}
+	if low < 0 || low > high || high > limit || limit > array.Len() {
+		return fmt.Errorf("the snapshot has the slice %.40q of an array of %d elements, before offset %d", indexes, array.Len(), d.offset)
+	}
+	v.Set(array.Slice3(low, high, limit))
+	return nil
+}
+
+// sharedArray reads the array of a window into a slice.
+func (d *decoder) sharedArray(s *shape, array reflect.Value) error {
+	if d.accept("&") {
+		return d.reference(s, array)
+	}
+	offset := d.offset
+	var err error
+	switch {
+	case s.kind == bytesKind:
+		err = d.quoted(s, array)
+	case d.accept("["):
+		err = d.slice(s, array)
+	default:
+		err = errMismatch
+	}
+	if d.targets != nil {
+		d.targets[offset] = array
+	}
+	return err
+}

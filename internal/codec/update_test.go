@@ -1,0 +1,114 @@
+package codec_test
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/codec"
+)
+
+// The types of an earlier build.
+type (
+	item struct {
+		Name  string
+		Count int `json:",omitzero"`
+	}
+	cart struct {
+		Owner string          `json:",omitzero"`
+		Main  *item           `json:",omitzero"`
+		Items []item          `json:",omitzero"`
+		Saved map[string]item `json:",omitzero"`
+		Extra any             `json:",omitzero"`
+	}
+)
+
+func update[T any](t *testing.T, change func(*T), stored ...string) (string, error) {
+	t.Helper()
+	value, err := codec.Decode[T](stored[0], codec.Stored)
+	require.NoError(t, err)
+	change(&value)
+	return codec.EncodeUpdate(value, stored...)
+}
+
+func TestAnUpdateKeepsWhatItDidNotRead(t *testing.T) {
+	setOwner := func(c *cart) { c.Owner = "bob" }
+	const two = `{"Items":[{"Name":"a","Gift":true},{"Name":"b"}]}`
+	for name, c := range map[string]struct {
+		stored string
+		change func(*cart)
+		want   string
+	}{
+		"nothing unknown":   {`{"Owner":"ann"}`, setOwner, `{"Owner":"bob"}`},
+		"a field":           {`{"Banned":true,"Owner":"ann"}`, setOwner, `{"Owner":"bob","Banned":true}`},
+		"a cleared field":   {`{"Owner":"ann","Banned":true}`, func(c *cart) { c.Owner = "" }, `{"Banned":true}`},
+		"another case":      {`{"owner":"ann","x":1}`, func(c *cart) { c.Owner = "" }, `{"x":1}`},
+		"white space":       {`{ "Owner": "ann", "x": [ 1 ] }`, setOwner, `{"Owner":"bob","x":[ 1 ]}`},
+		"a nested field":    {`{"main":{"Name":"a","x":1}}`, func(c *cart) { c.Main.Count++ }, `{"Main":{"Name":"a","Count":1,"x":1}}`},
+		"a removed struct":  {`{"Main":{"Name":"a","x":1}}`, func(c *cart) { c.Main = nil }, `{}`},
+		"a large integer":   {`{"Extra":9007199254740993}`, setOwner, `{"Owner":"bob","Extra":9007199254740993}`},
+		"a deleted key":     {`{"Saved":{"a":{"Name":"a","x":1},"b":{"Name":"b","x":2}}}`, func(c *cart) { delete(c.Saved, "a") }, `{"Saved":{"b":{"Name":"b","x":2}}}`},
+		"a moved element":   {two, func(c *cart) { slices.Reverse(c.Items) }, `{"Items":[{"Name":"b"},{"Name":"a","Gift":true}]}`},
+		"a removed element": {two, func(c *cart) { c.Items = c.Items[1:] }, `{"Items":[{"Name":"b"}]}`},
+		"a new element":     {two, func(c *cart) { c.Items = slices.Insert(c.Items, 0, item{Name: "c"}) }, `{"Items":[{"Name":"c"},{"Name":"a","Gift":true},{"Name":"b"}]}`},
+		"another's change":  {two, func(c *cart) { c.Items[1].Count++ }, `{"Items":[{"Name":"a","Gift":true},{"Name":"b","Count":1}]}`},
+		"a zero field":      {`{"Items":[{"Name":"a","Gift":false}]}`, func(c *cart) { c.Items[0].Count++ }, `{"Items":[{"Name":"a","Count":1,"Gift":false}]}`},
+		"a binary string":   {`{"Owner":"ann","x":1}`, func(c *cart) { c.Owner = "\xff" }, `%tenet-exact%{"Owner":"base64:/w==","x":1}`},
+		"a binary unknown":  {`%tenet-exact%{"x":"base64:/w=="}`, setOwner, `%tenet-exact%{"Owner":"bob","x":"base64:/w=="}`},
+		"no longer binary":  {`%tenet-exact%{"Owner":"base64:/w=="}`, setOwner, `{"Owner":"bob"}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text, err := update(t, c.change, c.stored)
+			require.NoError(t, err)
+			require.Equal(t, c.want, text)
+		})
+	}
+}
+
+func TestAnUpdateDoesNotGuessWhereAFieldBelongs(t *testing.T) {
+	for name, c := range map[string]struct {
+		stored string
+		change func(*cart)
+	}{
+		"a changed element": {`{"Items":[{"Name":"a","Gift":true}]}`, func(c *cart) { c.Items[0].Name = "b" }},
+		"one of two twins":  {`{"Items":[{"Name":"a"},{"Name":"a","Gift":true}]}`, func(c *cart) { c.Items = c.Items[1:] }},
+		"the other twin":    {`{"Items":[{"Name":"a","Gift":true},{"Name":"a"}]}`, func(c *cart) { c.Items = c.Items[1:] }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, err := update(t, c.change, c.stored)
+			require.ErrorContains(t, err, "codec_test.cart.Items[")
+			require.ErrorContains(t, err, "the build that has these fields")
+		})
+	}
+}
+
+// renamed prefers the former name of its field.
+type renamed struct{ Name string }
+
+func (r *renamed) UnmarshalJSON(text []byte) error {
+	var both struct{ Name, Former string }
+	err := json.Unmarshal(text, &both)
+	r.Name = both.Name
+	if both.Former != "" {
+		r.Name = both.Former
+	}
+	return err
+}
+
+func TestAnUpdateDropsAFieldThatAnUnmarshalerHasRead(t *testing.T) {
+	text, err := update(t, func(r *renamed) { r.Name = "bob" }, `{"Former":"ann","x":1}`)
+	require.NoError(t, err)
+	require.JSONEq(t, `{"Name":"bob","x":1}`, text)
+}
+
+func TestAnUpdateOfConcurrentValues(t *testing.T) {
+	setOwner := func(c *cart) { c.Owner = "bob" }
+	text, err := update(t, setOwner, `{"x":1,"z":3}`, `{"y":2,"z":3}`)
+	require.NoError(t, err)
+	require.JSONEq(t, `{"Owner":"bob","x":1,"y":2,"z":3}`, text)
+
+	_, err = update(t, setOwner, `{"x":1}`, `{"x":2}`)
+	require.ErrorContains(t, err, "concurrent writes differ in a field that the type lacks")
+}
