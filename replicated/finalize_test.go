@@ -179,7 +179,8 @@ func TestFinalizeNeedsEveryMember(t *testing.T) {
 		b.add(4, replicated.Member{Kind: replicated.Learner}, newNotebook())
 		require.True(t, b.isDue(4), "a node that joins must not end the rollback")
 		b.stop(4)
-		require.ErrorContains(t, b.nodes[1].Finalize(b.ctx()), "node 4 does not respond")
+		// See operate/compatibility.md#Finalize the upgrade.
+		require.ErrorContains(t, b.nodes[1].Finalize(b.ctx()), "node 4 does not respond, so it may run release 7: start it with this release, or remove it")
 		time.Sleep(time.Minute) // virtual
 		require.True(t, b.isDue(1))
 

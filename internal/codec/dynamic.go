@@ -49,7 +49,7 @@ func (c *comparer) dynamic(written reflect.Value, read any) error {
 }
 
 func losesType(t reflect.Type, read any) error {
-	return fmt.Errorf("a %v in an interface would be read as a %T: use a field of its own type or a json.RawMessage, "+
+	return fmt.Errorf("a %v in an interface would be read as a %T: use a field of its own type or of raw JSON, "+
 		"or convert it to a string or a number", t, read)
 }
 

@@ -24,7 +24,7 @@ type merger struct {
 var anyJSON = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 
 var errUnmatchedElement = errors.New("the update has changed or replaced an element of a list that has fields which the type lacks, " +
-	"and it is unknown whether those still apply: update the value with the build that has these fields, or replace the whole value")
+	"and it is unknown whether those still apply: update the value with the build that has these fields")
 
 // values returns next with the unknown fields of stored.
 func (m merger) values(stored, known, next jsontext.Value) (jsontext.Value, error) {

@@ -2,7 +2,9 @@ package codec_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -101,6 +103,33 @@ func TestAnUpdateDropsAFieldThatAnUnmarshalerHasRead(t *testing.T) {
 	text, err := update(t, func(r *renamed) { r.Name = "bob" }, `{"Former":"ann","x":1}`)
 	require.NoError(t, err)
 	require.JSONEq(t, `{"Name":"bob","x":1}`, text)
+}
+
+func TestTheRemedyForAValueThatCannotBeUpdated(t *testing.T) {
+	var many strings.Builder
+	for i := range 300 {
+		fmt.Fprintf(&many, `"x%d":1,`, i)
+	}
+	t.Run("too many fields to try", func(t *testing.T) {
+		followRemedy(t, `{`+many.String()+`"Former":"ann"}`, "does not write: replace the whole value", func(r *renamed) { r.Name = "bob" })
+	})
+	t.Run("text that looks like a binary string", func(t *testing.T) {
+		followRemedy(t, `{"x":"base64:YQ=="}`, "would change: replace the whole value", func(c *cart) { c.Owner = "b\xf6b" })
+	})
+}
+
+// followRemedy requires that a change is refused, and works after the whole value is replaced.
+func followRemedy[T any](t *testing.T, stored, advice string, change func(*T)) {
+	t.Helper()
+	_, err := update(t, change, stored)
+	require.ErrorContains(t, err, advice)
+
+	value, err := codec.Decode[T](stored, codec.Stored)
+	require.NoError(t, err)
+	whole, err := codec.Encode(value, codec.Stored)
+	require.NoError(t, err)
+	_, err = update(t, change, whole)
+	require.NoError(t, err)
 }
 
 func TestAnUpdateOfConcurrentValues(t *testing.T) {

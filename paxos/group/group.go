@@ -94,9 +94,11 @@ type Register[T any] struct {
 
 // Open opens a register on a host, which runs it until the host is closed.
 // The initial value is the zero value of T. A value is stored exactly as JSON, or
-// refused: see docs/build/values.md.
+// refused: see [docs/build/values.md].
 //
 // A register has no logger of its own, so its warnings go to slog.Default().
+//
+// [docs/build/values.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/values.md
 func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	defer func() { err = h.Retract(err) }()
 	if c.MaxValue < 0 || c.MaxValue > maxValue {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
+	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
 )
 
@@ -53,9 +54,14 @@ func (s *Simulation[A]) checkEffect(seed uint64) error {
 
 // checkUndecodable returns an error if a command that Typed cannot decode changes the state.
 // A replay leaves out such a command, so its node would differ from the others.
-func (s *Simulation[A]) checkUndecodable() error {
-	// An application without Typed need not survive such a command.
+func (s *Simulation[A]) checkUndecodable(seed uint64) error {
+	// An application that unpacks its commands for Typed need not survive such a command.
 	defer func() { _ = recover() }()
+
+	sample := s.Command(rand.New(rand.NewPCG(seed, 3)))
+	if !typedresult.IsDecoded(ledger.Apply(s.App(), 1, sample)) {
+		return nil // without Typed, a result that looks like a complaint is none
+	}
 
 	const command = `{"a command that no type has`
 	app := s.App()
@@ -73,7 +79,7 @@ func (s *Simulation[A]) checkUndecodable() error {
 // no effect has one. It closes its instances, unless keepsOpen is set.
 func (s *Simulation[A]) requireEffect(t testing.TB, seed uint64, keepsOpen bool) {
 	t.Helper()
-	check := func(s *Simulation[A]) error { return cmp.Or(s.checkEffect(seed), s.checkUndecodable()) }
+	check := func(s *Simulation[A]) error { return cmp.Or(s.checkEffect(seed), s.checkUndecodable(seed)) }
 	var err error
 	if keepsOpen {
 		err = check(s)

@@ -4,6 +4,7 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/check/difference"
@@ -41,7 +42,7 @@ func (r *run) queries() []string {
 		return queries
 	}
 
-	queries := []string{emptyQueries[random.IntN(len(emptyQueries))]}
+	queries := slices.Clone(emptyQueries)
 	const maxWords = 16
 	if words := keyLike.FindAllString(command, maxWords); len(words) > 0 {
 		key := words[random.IntN(len(words))]

@@ -50,6 +50,7 @@ var thirdParty = map[string][]string{
 	"rsm/replog/logtest":                     {"github.com/stretchr/testify"},
 	"internal/harness/faultrun/faultruntest": {"github.com/stretchr/testify", "go.uber.org/goleak"},
 	"internal/selftest/agreetest":            {"github.com/stretchr/testify", "pgregory.net/rapid"},
+	"internal/selftest/release7":             {"github.com/stretchr/testify"},
 	"internal/selftest/kvdraw":               {"pgregory.net/rapid"},
 	"internal/selftest/indoubt":              {"github.com/stretchr/testify"},
 	"internal/selftest/fuzzing/checkfuzz":    {"github.com/stretchr/testify"},
