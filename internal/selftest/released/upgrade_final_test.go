@@ -32,6 +32,7 @@ func (c *processes) send(at machine.NodeID, event string) string {
 }
 
 // requireOneState has each node take a snapshot, and returns the state that all of them have.
+// The last entry must be a command, since that of a new leader has no result to compare.
 func (c *processes) requireOneState() string {
 	state := c.call(c.endpoint(1), "/state", "")
 	for id := range c.running {
@@ -106,6 +107,7 @@ func upgradeValues(t *testing.T, old, current program) {
 	require.Error(t, c.running[3].cmd.Wait())
 	require.Contains(t, c.running[3].output(), "there is no way back to release 7")
 	c.start(3, current)
+	require.Equal(t, `""`, c.send(3, "a binary command"))
 	c.requireOneState()
 
 	c.peers[4] = all[4]
