@@ -112,12 +112,14 @@ func TestABatcherStopsRatherThanExecuteARefusedCommand(t *testing.T) {
 func TestAnEffectBesideAQuestionMarkIsReplayed(t *testing.T) {
 	ownResult := func(string, int) string { return "?" }
 	outsideTyped := func(string, int) string { return typedAnswer(nil, inOrder)("garbage", 0) }
+	usersText := func(string, int) string { return "?%tenet-undecodable%a stored value" }
 	for name, c := range map[string]struct {
 		start  func(*builds, func() jobCounter)
 		answer answer
 	}{
 		"without Typed":                          {(*builds).startAll, ownResult},
 		"without Typed, before the finalization": {(*builds).upgradeAll, ownResult},
+		"a text like a complaint":                {(*builds).startAll, usersText},
 		"outside Typed, before the finalization": {(*builds).upgradeAll, outsideTyped},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -131,4 +133,26 @@ func TestAnEffectBesideAQuestionMarkIsReplayed(t *testing.T) {
 			})
 		})
 	}
+}
+
+// askedQueue has one command beside those of Typed.
+type askedQueue struct{ jobQueue[firstJob] }
+
+func (q *askedQueue) Apply(index uint64, command string) string {
+	if command == "ask" {
+		q.jobs++
+		return "?"
+	}
+	return q.jobQueue.Apply(index, command)
+}
+
+func TestAnOwnQuestionMarkAfterARefusedCommandIsReplayed(t *testing.T) {
+	withBuilds(t, 1, func(t *testing.T, b *builds) {
+		b.upgradeAll(func() jobCounter { return new(askedQueue) })
+		b.submitGarbage(1)
+		_, err := b.nodes[1].Do(b.ctx(), "ask")
+		require.NoError(t, err)
+		b.restart(1, new(askedQueue))
+		b.allServe(1)
+	})
 }

@@ -27,8 +27,8 @@ import (
 // earlier build can read it until a command sets a new field.
 //
 // A snapshot fails if the value has a cycle, a pointer to a field or an element,
-// or a time in a named zone other than UTC and Local. The node reports that, and
-// keeps its log.
+// a slice of an array that is a field, or a time in a named zone other than UTC and
+// Local. The node reports that, and keeps its log.
 //
 // See [docs/build/state.md] for the cost, and for how to change T.
 //

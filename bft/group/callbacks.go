@@ -34,6 +34,7 @@ func newStateMachine(n *Node, app rsm.StateMachine) *stateMachine {
 
 // Apply applies a command. An error stops the node.
 func (m *stateMachine) Apply(index uint64, command string) (result string, err error) {
+	call := undecoded.Begin()
 	if m.batcher == nil {
 		err = m.calls.Run("Apply", func() error {
 			result = m.app.Apply(index, command)
@@ -47,7 +48,7 @@ func (m *stateMachine) Apply(index uint64, command string) (result string, err e
 	if err != nil {
 		return "", running.WithStack(err)
 	}
-	if complaint, ok := undecoded.Complaint(result); ok {
+	if complaint, ok := call.Complaint(result); ok {
 		return undecoded.Result, m.n.decoding.skip(index, complaint)
 	}
 	m.n.decoding.decoded(index)

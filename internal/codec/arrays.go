@@ -2,6 +2,7 @@ package codec
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -10,10 +11,11 @@ import (
 )
 
 // Slices of a state that overlap in memory still do after a restore. Each is written as
-// a window, which has the three indexes of a slice expression, and then the array:
+// a window, which has the three indexes of a slice expression and the length of the array,
+// and then the array:
 //
-//	slice/0:3:3/[1,2,3]   the first window on an array
-//	slice/1:2:3/&17       a further one, with the offset of that array in the snapshot
+//	slice/0:3:3:3/[1,2,3]   the first window on an array
+//	slice/1:2:3:3/&17       a further one, with the offset of that array in the snapshot
 const windowPrefix = "slice/"
 
 // sharedArray is the memory that overlapping slices cover.
@@ -21,12 +23,17 @@ type sharedArray struct {
 	region
 	// offset is that of the array in the snapshot, or 0 until it is written.
 	offset int
-	// open means that it is still being written.
-	open bool
+	// isPart means that the memory is an array within another value, such as a field.
+	// A restore could not make a slice of that.
+	isPart bool
 }
 
-// sharedArrays returns the arrays among sorted regions that have several slices.
-func sharedArrays(regions []region) ([]sharedArray, error) {
+var errSliceOfPart = errors.New("the slice is made of an array that is a field or an element, " +
+	"and would be separate from it after a restore: store slices.Clone of it")
+
+// sharedArrays returns the arrays among sorted regions that have several slices. If it finds
+// one that isPart, it returns only that.
+func sharedArrays(regions []region) []sharedArray {
 	var arrays []sharedArray
 	for len(regions) > 0 {
 		whole := regions[0]
@@ -34,8 +41,7 @@ func sharedArrays(regions []region) ([]sharedArray, error) {
 		for ; count < len(regions) && regions[count].begin() < whole.end(); count++ {
 			next := regions[count]
 			if whole.isState || next.isState || whole.goType.Elem() != next.goType.Elem() {
-				return nil, fmt.Errorf("a %v and a %v overlap in memory, because a slice is made of an array in a field "+
-					"or an element: store slices.Clone of it", whole.goType, next.goType)
+				return []sharedArray{{region: innerOf(whole, next), isPart: true}}
 			}
 			whole.size = max(whole.end(), next.end()) - whole.begin()
 		}
@@ -44,7 +50,15 @@ func sharedArrays(regions []region) ([]sharedArray, error) {
 		}
 		regions = regions[count:]
 	}
-	return arrays, nil
+	return arrays
+}
+
+// innerOf returns that one of two overlapping regions which lies within an element of the other.
+func innerOf(a, b region) region {
+	if a.isState || !b.isState && a.goType.Elem().Size() > b.goType.Elem().Size() {
+		return b
+	}
+	return a
 }
 
 // sharedArrayOf returns the array that a slice shares with others, or nil.
@@ -60,35 +74,35 @@ func (e *encoder) sharedArrayOf(slice reflect.Value) *sharedArray {
 	if r.size == 0 || i == len(e.arrays) || r.begin() < e.arrays[i].begin() {
 		return nil
 	}
+	if e.arrays[i].goType.Elem() != r.goType.Elem() {
+		return nil // the array is a part of this slice's elements
+	}
 	return &e.arrays[i]
 }
 
 // window writes a slice of a shared array.
 func (e *encoder) window(s *shape, v reflect.Value, array *sharedArray) error {
-	if array.open {
-		return errCycle
+	if array.isPart {
+		return errSliceOfPart
 	}
 	elemSize := s.elem.goType.Size()
 	length := int(array.size / elemSize)
 	low := int((v.Pointer() - array.begin()) / elemSize)
-	e.out = fmt.Appendf(e.out, "%s%d:%d:%d/", windowPrefix, low, low+v.Len(), min(low+v.Cap(), length))
+	e.out = fmt.Appendf(e.out, "%s%d:%d:%d:%d/", windowPrefix, low, low+v.Len(), min(low+v.Cap(), length), length)
 	if array.offset != 0 {
 		e.out = strconv.AppendInt(append(e.out, '&'), int64(array.offset), 10)
 		return nil
 	}
 
 	array.offset = len(e.out)
-	array.open = true
-	err := e.wholeSlice(s, reflect.SliceAt(s.elem.goType, array.start, length))
-	array.open = false
-	return err
+	return e.wholeSlice(s, reflect.SliceAt(s.elem.goType, array.start, length))
 }
 
 // window reads a slice of a shared array, after its prefix.
 func (d *decoder) window(s *shape, v reflect.Value) error {
 	indexes, _, _ := strings.Cut(d.text[d.offset:], "/")
-	var low, high, limit int
-	if _, err := fmt.Sscanf(indexes, "%d:%d:%d", &low, &high, &limit); err != nil {
+	var low, high, limit, length int
+	if _, err := fmt.Sscanf(indexes, "%d:%d:%d:%d", &low, &high, &limit, &length); err != nil {
 		return errMismatch
 	}
 	d.offset += len(indexes)
@@ -97,7 +111,7 @@ func (d *decoder) window(s *shape, v reflect.Value) error {
 	}
 
 	array := reflect.New(s.goType).Elem()
-	if err := d.sharedArray(s, array); err != nil {
+	if err := d.sharedArray(s, array, length); err != nil {
 		return err
 	}
 	if low < 0 || low > high || high > limit || limit > array.Len() {
@@ -108,22 +122,20 @@ func (d *decoder) window(s *shape, v reflect.Value) error {
 }
 
 // sharedArray reads the array of a window into a slice.
-func (d *decoder) sharedArray(s *shape, array reflect.Value) error {
+func (d *decoder) sharedArray(s *shape, array reflect.Value, length int) error {
 	if d.accept("&") {
 		return d.reference(s, array)
 	}
-	offset := d.offset
-	var err error
-	switch {
-	case s.kind == bytesKind:
-		err = d.quoted(s, array)
-	case d.accept("["):
-		err = d.slice(s, array)
-	default:
-		err = errMismatch
-	}
 	if d.targets != nil {
-		d.targets[offset] = array
+		d.targets[d.offset] = array
 	}
-	return err
+	if s.kind == bytesKind {
+		return d.quoted(s, array)
+	}
+	if length < 0 || length > len(d.text)-d.offset || !d.accept("[") {
+		return errMismatch
+	}
+	// The array exists before its elements are read, because they may have slices of it.
+	array.Set(reflect.MakeSlice(s.goType, length, length))
+	return d.array(s, array)
 }

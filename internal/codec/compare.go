@@ -100,10 +100,16 @@ func (c *comparer) marshaled(written, read reflect.Value) error {
 		return changed(string(first), string(second))
 	}
 	// A marshaler that calls package json has replaced invalid UTF-8 by this character.
-	if written.Kind() == reflect.Struct && bytes.ContainsRune(first, '\ufffd') {
-		return c.parts(written, read)
+	if bytes.ContainsRune(first, '\ufffd') && !isBytes(written.Type()) && c.parts(written, read) != nil {
+		return fmt.Errorf("the marshaler of %v replaces invalid UTF-8: let it write the string as []byte, or use a type without marshalers",
+			written.Type())
 	}
 	return nil
+}
+
+// isBytes reports whether a type is a slice of bytes, as json.RawMessage is.
+func isBytes(t reflect.Type) bool {
+	return t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8
 }
 
 func isEmpty(v reflect.Value) bool {
@@ -154,7 +160,7 @@ func (c *comparer) field(owner reflect.Type, f reflect.StructField, written, rea
 	}
 	err := c.values(written, read)
 	switch {
-	case err == nil:
+	case err == nil, isOmittedTime(f, written, read):
 		return nil
 	case embedsMarshaler(owner) && !f.Anonymous && read.IsZero():
 		return fmt.Errorf("it would be lost, because %v embeds a type whose marshaler stores only that part: "+
@@ -165,6 +171,12 @@ func (c *comparer) field(owner reflect.Type, f reflect.StructField, written, rea
 	default:
 		return err
 	}
+}
+
+// isOmittedTime reports whether omitzero has taken a pointer to a zero time for no time, as nil is.
+func isOmittedTime(f reflect.StructField, written, read reflect.Value) bool {
+	t, isPointerToTime := reflect.TypeAssert[*time.Time](written)
+	return isPointerToTime && t != nil && t.IsZero() && read.IsZero() && strings.Contains(f.Tag.Get("json"), ",omitzero")
 }
 
 // fieldOf returns a field of an addressable struct, also if it is unexported.
@@ -196,8 +208,6 @@ func (c *comparer) pointers(written, read reflect.Value) error {
 		return changed(nil, read.Elem())
 	case !read.IsNil():
 		return c.values(written.Elem(), read.Elem())
-	case written.Type().Elem() == timeType && written.Interface().(*time.Time).IsZero():
-		return nil // omitzero takes both for no time
 	default:
 		return fmt.Errorf("the pointer would be read as nil, because its %v is written as null, or not at all: "+
 			"let it point to a value that is not nil, or use a struct", written.Type().Elem())

@@ -16,7 +16,6 @@ type encoder struct {
 	Limits
 	forDigest      bool
 	keepsEmptyMaps bool
-	checksRegions  bool
 	// arrays are those that several slices share, in the order of their addresses.
 	arrays []sharedArray
 
@@ -32,7 +31,6 @@ func (e *encoder) state(v reflect.Value) ([]byte, error) {
 		return nil, r.err
 	}
 	e.visits = map[target]visit{}
-	e.checksRegions = (r.hasPointers || e.keepsArrays()) && !e.forDigest
 	e.noteRegion(region{start: v.Addr().UnsafePointer(), size: v.Type().Size(), goType: v.Type(), isState: true})
 
 	var err error

@@ -2,9 +2,10 @@ package codec
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
-	"errors"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -18,13 +19,22 @@ import (
 type merger struct {
 	// keeps decides about each unknown field.
 	keeps func(name string) bool
+	// structs has the names of the type's fields that are structs.
+	structs map[string]bool
 }
+
+var emptyObject = jsontext.Value("{}")
 
 // anyJSON accepts all that encoding/json does.
 var anyJSON = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 
-var errUnmatchedElement = errors.New("the update has changed or replaced an element of a list that has fields which the type lacks, " +
-	"and it is unknown whether those still apply: update the value with the build that has these fields")
+// addFieldRemedy also works for a field that no build has any more.
+const addFieldRemedy = "update the value with a build whose type has that field"
+
+func unmatchedElement(index int, name string) error {
+	return within(indexStep(index), fmt.Errorf("the update has changed or replaced an element with the stored field %q, "+
+		"which the type lacks, and it is unknown whether that field still applies: %s", name, addFieldRemedy))
+}
 
 // values returns next with the unknown fields of stored.
 func (m merger) values(stored, known, next jsontext.Value) (jsontext.Value, error) {
@@ -48,9 +58,14 @@ func (m merger) objects(stored, known, next object) (jsontext.Value, error) {
 	var merged []jsontext.Value
 	for _, name := range next.names {
 		value := next.values[name]
-		if stored.has(name) && known.has(name) {
+		if stored.has(name) {
+			// The type omits a struct if all the fields that it knows are zero.
+			read := emptyObject
+			if known.has(name) {
+				read = known.values[name]
+			}
 			var err error
-			value, err = m.values(stored.values[name], known.values[name], value)
+			value, err = m.values(stored.values[name], read, value)
 			if err != nil {
 				return nil, within("."+name, err)
 			}
@@ -58,12 +73,36 @@ func (m merger) objects(stored, known, next object) (jsontext.Value, error) {
 		merged = append(merged, member(name, value))
 	}
 	for _, name := range stored.names {
-		// A name that only next lacks is a deleted key, or a field that is now omitted.
-		if !known.has(name) && !next.has(name) && m.keeps(name) {
-			merged = append(merged, member(name, stored.values[name]))
+		if next.has(name) {
+			continue
+		}
+		value, err := m.remains(name, stored.values[name], known.values[name])
+		if err != nil {
+			return nil, within("."+name, err)
+		}
+		if value != nil && m.keeps(name) {
+			merged = append(merged, member(name, value))
 		}
 	}
 	return enclose('{', merged, '}'), nil
+}
+
+// remains returns what is left of a member that the type does not write after the update, or nil.
+func (m merger) remains(name string, stored, known jsontext.Value) (jsontext.Value, error) {
+	if known == nil {
+		return stored, nil
+	}
+	// It is a deleted key or a nil pointer, unless it is a struct that is zero now.
+	if !m.structs[name] || !isObject(known) {
+		return nil, nil
+	}
+	// A map key may have the same name, so the caller must be able to try the member as a whole.
+	m.keeps = func(string) bool { return true }
+	unknown, err := m.values(stored, known, emptyObject)
+	if bytes.Equal(unknown, emptyObject) {
+		return nil, nil
+	}
+	return unknown, err
 }
 
 // arrays pairs the elements by their content, since an update may move them.
@@ -102,13 +141,15 @@ func (m merger) arrays(stored, known, next []jsontext.Value) (jsontext.Value, er
 		}
 		// The element was removed, or else it has become one of the changed ones.
 		twin, hasTwin := paired[string(content)]
-		hasData := m.hasUnknownData(stored[from], content)
-		if hasData && len(changed) > 0 {
-			return nil, within(indexStep(from), errUnmatchedElement)
+		unknown := m.unknownData(stored[from], content)
+		if unknown != "" && len(changed) > 0 {
+			return nil, unmatchedElement(from, unknown)
 		}
 		// Either of two elements that look equal may be the one that was removed.
-		if hasTwin && !bytes.Equal(stored[twin], stored[from]) && (hasData || m.hasUnknownData(stored[twin], content)) {
-			return nil, within(indexStep(from), errUnmatchedElement)
+		if hasTwin && !bytes.Equal(stored[twin], stored[from]) {
+			if either := cmp.Or(unknown, m.unknownData(stored[twin], content)); either != "" {
+				return nil, unmatchedElement(from, either)
+			}
 		}
 		// Unknown fields that are zero do no harm, even if the element is another one.
 		if _, isChanged := slices.BinarySearch(changed, from); isChanged {
@@ -122,36 +163,44 @@ func (m merger) arrays(stored, known, next []jsontext.Value) (jsontext.Value, er
 	return enclose('[', merged, ']'), nil
 }
 
-// hasUnknownData reports whether a stored value has an unknown field that is not zero.
-func (m merger) hasUnknownData(stored, known jsontext.Value) bool {
+// unknownData returns the name of an unknown field of a stored value that is not zero, or "".
+func (m merger) unknownData(stored, known jsontext.Value) string {
 	if stored.Kind() != known.Kind() {
-		return false
+		return ""
 	}
 	switch stored.Kind() {
 	case jsontext.KindBeginObject:
 		storedMembers := membersOf(stored)
 		knownMembers := membersOf(known)
 		storedMembers.respell(knownMembers)
-		return slices.ContainsFunc(storedMembers.names, func(name string) bool {
-			if knownMembers.has(name) {
-				return m.hasUnknownData(storedMembers.values[name], knownMembers.values[name])
+		for _, name := range storedMembers.names {
+			value := storedMembers.values[name]
+			if !knownMembers.has(name) && !isZeroJSON(value) && m.keeps(name) {
+				return cmp.Or(name, `""`)
 			}
-			return !isZeroJSON(storedMembers.values[name]) && m.keeps(name)
-		})
+			if inner := m.unknownData(value, knownMembers.values[name]); inner != "" {
+				return inner
+			}
+		}
 	case jsontext.KindBeginArray:
 		knownElements := elementsOf(known)
 		for i, element := range elementsOf(stored) {
-			if i < len(knownElements) && m.hasUnknownData(element, knownElements[i]) {
-				return true
+			if i == len(knownElements) {
+				break
+			}
+			if inner := m.unknownData(element, knownElements[i]); inner != "" {
+				return inner
 			}
 		}
 	}
-	return false
+	return ""
 }
 
-func isZeroJSON(v jsontext.Value) bool {
-	return slices.Contains([]string{"null", "false", "0", `""`, "[]", "{}"}, string(v))
-}
+// zeroTexts are those of zero values, also of a time and a UUID. A struct with zero fields is
+// missing, because it looks like a map that is used as a set.
+var zeroTexts = []string{"null", "false", "0", `""`, "[]", "{}", `"0001-01-01T00:00:00Z"`, `"00000000-0000-0000-0000-000000000000"`}
+
+func isZeroJSON(v jsontext.Value) bool { return slices.Contains(zeroTexts, string(v)) }
 
 // object is a JSON object whose values are not parsed.
 type object struct {
@@ -180,9 +229,12 @@ func (o object) respell(known object) {
 	}
 }
 
-// membersOf splits a valid JSON object.
+// membersOf splits a valid JSON object. Any other value has no members.
 func membersOf(v jsontext.Value) object {
 	o := object{values: map[string]jsontext.Value{}}
+	if !isObject(v) {
+		return o
+	}
 	parts := elementsOf(v)
 	for i := 0; i+1 < len(parts); i += 2 {
 		unquoted, _ := jsontext.AppendUnquote(nil, parts[i]) // it replaces invalid UTF-8, as the decoder has

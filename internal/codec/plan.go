@@ -15,8 +15,9 @@ import (
 type plan struct {
 	goType    reflect.Type
 	key, elem *plan
-	// fields are those of a struct that JSON may store.
+	// fields are those of a struct that JSON may store, and the times that its marshalers may.
 	fields []plannedField
+	isTime bool
 	// readsItself means that the type has an unmarshaler, and isCustom that it has that
 	// or a marshaler.
 	readsItself, isCustom bool
@@ -38,6 +39,15 @@ type plan struct {
 type plannedField struct {
 	index int
 	plan  *plan
+}
+
+// of returns the field of an addressable struct, also if it is unexported.
+func (f plannedField) of(v reflect.Value) reflect.Value {
+	field := v.Field(f.index)
+	if field.CanSet() {
+		return field
+	}
+	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
 }
 
 // plans caches the plan of each type.
@@ -69,13 +79,12 @@ func (all planner) add(t reflect.Type) *plan {
 		p.isRecursive = p.isRecursive || !p.isPlanned
 		return p
 	}
-	p := &plan{goType: t}
+	p := &plan{goType: t, isTime: isTime(t), hasTimes: isTime(t)}
 	all[t] = p // before its parts, which may refer to it
 	defer func() { p.isPlanned = true }()
 
 	if t == timeType || isExactLibraryType(t) {
 		p.isRegular = true
-		p.hasTimes = t == timeType
 		return p
 	}
 	p.readsItself = hasUnmarshaler(t)
@@ -91,7 +100,7 @@ func (all planner) add(t reflect.Type) *plan {
 		p.elem = all.add(t.Elem())
 	case reflect.Struct:
 		for f := range t.Fields() {
-			if isStored(f) {
+			if isStored(f) || p.isCustom && !f.IsExported() && isTime(f.Type) {
 				p.fields = append(p.fields, plannedField{index: f.Index[0], plan: all.add(f.Type)})
 			}
 		}

@@ -152,7 +152,13 @@ func dump(v reflect.Value, isDynamic bool) string {
 		slices.Sort(parts)
 	case v.Kind() == reflect.Struct:
 		for i := range v.NumField() {
-			parts = append(parts, dump(v.Field(i), isDynamic))
+			field := v.Field(i)
+			at, _ := field.Interface().(*time.Time)
+			isOmitted := field.Kind() == reflect.Pointer && at != nil && at.IsZero() && v.Type().Field(i).Tag.Get("json") == ",omitzero"
+			if isOmitted {
+				field = reflect.Zero(field.Type())
+			}
+			parts = append(parts, dump(field, isDynamic))
 		}
 	default:
 		return fmt.Sprint(v)
@@ -234,15 +240,18 @@ func FuzzDecode(f *testing.F) {
 	f.Add(`{"S":"a","T":"2027-01-10T12:00:00+01:00","L":[{"F":1e3}],"x":[1]}`)
 	f.Add(zonedMark + `{"T":"2027-01-10T12:00:00+01:00"}`)
 	f.Add(exactMark + `{"S":"base64:/w==","F":"NaN","T":"time/99999999999999/5/3208","M":{"base64:6Q==":null}}`)
-	f.Add(`{"S":"\udcff","T":time/5/0/local,"L":slice/0:1:2/[{"B":slice/1:2:2/"YWI="},{"M":{"a":{ },"b":&86}}]}`)
+	f.Add(`{"S":"\udcff","T":time/5/0/local:0,"L":slice/0:1:2:2/[{"B":slice/1:2:2:2/"YWI="},{"M":{"a":{ },"b":&92}}]}`)
 	f.Fuzz(func(t *testing.T, text string) {
 		if state, err := DecodeState[fuzzed](text); err == nil {
-			_, err := EncodeState(&state, Limits{})
-			require.NoError(t, err)
+			// A forged snapshot can have a slice that contains itself.
+			if _, err := EncodeState(&state, Limits{}); err != nil {
+				require.ErrorContains(t, err, tooDeep(maxStateDepth).Error())
+				require.Contains(t, text, windowPrefix)
+			}
 		}
 		if dynamic, err := Decode[any](text, Result); err == nil {
 			_, err := EncodeUpdate(dynamic, text)
-			require.True(t, err == nil || strings.Contains(err.Error(), "the whole value"), err)
+			require.True(t, err == nil || strings.Contains(err.Error(), "the stored value has"), err)
 		}
 
 		value, err := Decode[fuzzed](text, LenientCommand)

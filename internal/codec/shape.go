@@ -57,9 +57,8 @@ type field struct {
 
 // root is the result of checking the type of a state.
 type root struct {
-	shape       *shape
-	hasPointers bool
-	err         error
+	shape *shape
+	err   error
 }
 
 // roots caches a root for each type.
@@ -71,7 +70,6 @@ func rootOf(t reflect.Type) root {
 	}
 	c := checker{shapes: map[reflect.Type]*shape{}}
 	r := root{shape: c.shapeOf(t, rootName)}
-	r.hasPointers = c.hasPointers
 	r.err = errors.Join(c.problems...)
 	roots.Store(t, r)
 	return r
@@ -79,9 +77,8 @@ func rootOf(t reflect.Type) root {
 
 // checker builds the shapes of a type and its parts, and lists all their problems.
 type checker struct {
-	shapes      map[reflect.Type]*shape
-	hasPointers bool
-	problems    []error
+	shapes   map[reflect.Type]*shape
+	problems []error
 }
 
 func (c *checker) refuse(path, format string, args ...any) {
@@ -135,7 +132,6 @@ func (c *checker) describe(s *shape, path string) {
 		s.elem = c.shapeOf(t.Elem(), path+"[]")
 	case reflect.Pointer:
 		s.kind = pointerKind
-		c.hasPointers = true
 		if canBeNil(t.Elem()) && !hasMarshalers(t.Elem()) {
 			c.refuse(path, "is a %v, which can be nil in two ways: use %v", t, t.Elem())
 		}

@@ -101,7 +101,7 @@ func (r region) end() uintptr   { return r.begin() + r.size }
 func (r region) isPointer() bool { return r.goType.Kind() == reflect.Pointer }
 
 func (e *encoder) noteRegion(r region) {
-	if e.checksRegions && r.size > 0 {
+	if !e.forDigest && r.size > 0 {
 		e.regions = append(e.regions, r)
 	}
 }

@@ -64,14 +64,13 @@ func EncodeState[T any](state *T, limits Limits) ([]byte, error) {
 		e = &encoder{Limits: limits, keepsEmptyMaps: true}
 		out, err = e.state(v)
 	}
-	if err != nil || !limits.keepsArrays() {
-		return out, err
-	}
-	arrays, err := sharedArrays(e.regions)
 	if err != nil {
-		return nil, within(rootName, err)
+		return nil, err
 	}
-	if len(arrays) == 0 {
+	arrays := sharedArrays(e.regions)
+	// A slice of a part fails under any limits, so that a test finds it, and so does a node that
+	// can still be rolled back. The second pass finds its path.
+	if len(arrays) == 0 || !limits.keepsArrays() && !arrays[0].isPart {
 		return out, nil
 	}
 	e = &encoder{Limits: limits, keepsEmptyMaps: e.keepsEmptyMaps, arrays: arrays}

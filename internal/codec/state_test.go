@@ -25,7 +25,6 @@ func TestARestoredTimeIsIdenticalInEveryZone(t *testing.T) {
 	type stamp struct{ time.Time }
 	winter := time.Date(2027, 1, 10, 12, 0, 0, 5, time.UTC)
 	fixed := winter.In(time.FixedZone("", 3600))
-	var snapshots []string
 	for _, zone := range []string{"UTC", "Europe/Berlin"} {
 		t.Run(zone, func(t *testing.T) {
 			inZone(t, zone)
@@ -33,15 +32,29 @@ func TestARestoredTimeIsIdenticalInEveryZone(t *testing.T) {
 				{}, winter, winter.Local(), fixed, winter.In(time.FixedZone("", 0)),
 				winter.AddDate(8000, 0, 0), winter.AddDate(-3000, 0, 0).Local(), time.Unix(math.MaxInt64, 0).UTC(),
 			}
-			snapshot, read := restored(t, times, codec.Limits{})
+			_, read := restored(t, times, codec.Limits{})
 			require.True(t, times == read, "%v", read) //nolint:testifylint // Equal would not compare the zones' addresses
-			snapshots = append(snapshots, snapshot)
 
 			_, wrapped := restored(t, one[stamp]{stamp{fixed}}, codec.Limits{})
 			require.Same(t, fixed.Location(), wrapped.F.Location())
 		})
 	}
-	require.Equal(t, snapshots[0], snapshots[1])
+}
+
+// A node in Berlin decodes a command of release 7 into time.Local, and any other into a fixed zone.
+func TestALocalTimeKeepsItsOffsetOnAnotherMachine(t *testing.T) {
+	const sent = `"2027-01-10T00:30:00+01:00"`
+	inZone(t, "Europe/Berlin")
+	inBerlin, err := codec.Decode[time.Time](sent, codec.Command)
+	require.NoError(t, err)
+	snapshot, _ := restored(t, inBerlin, codec.Limits{})
+
+	inZone(t, "UTC")
+	executed, err := codec.Decode[time.Time](sent, codec.Command)
+	require.NoError(t, err)
+	read, err := codec.DecodeState[time.Time](snapshot)
+	require.NoError(t, err)
+	require.Equal(t, executed, read)
 }
 
 func TestAStateForRelease7HasOnlyItsForms(t *testing.T) {
@@ -91,8 +104,37 @@ func TestASliceOfAnArrayFieldIsRefused(t *testing.T) {
 		Slice []int
 	}
 	state.Slice = state.Array[:]
-	_, err := codec.EncodeState(&state, codec.Limits{})
-	require.ErrorContains(t, err, "store slices.Clone of it")
+	// Tests must find it, and so must a node that can still be rolled back.
+	for _, limits := range []codec.Limits{{}, {CopiesSlices: true}, {ForRelease7: true}} {
+		_, err := codec.EncodeState(&state, limits)
+		require.ErrorContains(t, err, "State.Slice: ")
+		require.ErrorContains(t, err, "store slices.Clone of it")
+	}
+
+	type block struct {
+		Hash [2]byte
+		Prev []byte
+	}
+	chain := make([]block, 2)
+	chain[1].Prev = chain[0].Hash[:]
+	_, err := codec.EncodeState(&chain, codec.Limits{})
+	require.ErrorContains(t, err, "State[1].Prev: ")
+}
+
+func TestAnArrayMayHoldSlicesOfItself(t *testing.T) {
+	type node struct {
+		Name string
+		Kids []node
+	}
+	nodes := []node{{Name: "root"}, {Name: "a"}, {Name: "b"}}
+	nodes[0].Kids = nodes[1:]
+	snapshot, read := restored(t, nodes, codec.Limits{})
+	require.Equal(t, nodes, read, snapshot)
+	require.Same(t, &read[1], &read[0].Kids[0])
+
+	nodes[1].Kids = nodes[:1]
+	_, err := codec.EncodeState(&nodes, codec.Limits{})
+	require.Error(t, err, "that is a cycle")
 }
 
 func TestAStateHoldsTheDeepestCommand(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unsafe"
 
 	"github.com/tenet-go/tenet/internal/syncmap"
 )
@@ -18,8 +19,13 @@ import (
 //
 //	time/SECONDS/NANOSECONDS/ZONE
 //
-// The seconds count from 1970. The zone is "utc", "local", or an offset in seconds.
+// The seconds count from 1970. The zone is "utc", an offset in seconds, or localPrefix and an offset.
 const exactTimePrefix = "time/"
+
+// localPrefix marks a time of a state that is in time.Local. A machine whose zone has another
+// offset restores it with the written one. The time may be from a command of release 7, which
+// that machine would have decoded with this offset too.
+const localPrefix = "local:"
 
 // fixedZonesMarker precedes the output of a marshaler in a state, if the value has a time
 // in a fixed zone. Its unmarshaler could not keep that apart from the machine's zone.
@@ -59,14 +65,15 @@ func parseExactTime(text string) (_ time.Time, ok bool) {
 	}
 
 	t := time.Unix(seconds, nanoseconds)
-	switch zone {
-	case "utc":
+	if zone == "utc" {
 		return t.UTC(), true
-	case "local":
-		return t, true
 	}
-	offset, err := strconv.ParseInt(zone, 10, 32)
-	return t.In(fixedZone(int(offset))), err == nil
+	offsetText, isLocal := strings.CutPrefix(zone, localPrefix)
+	offset, err := strconv.ParseInt(offsetText, 10, 32)
+	if !isLocal || offsetOf(t) != int(offset) {
+		t = t.In(fixedZone(int(offset)))
+	}
+	return t, err == nil
 }
 
 // fixedZones has the zone of each offset in whole minutes of less than a day. So it has
@@ -98,8 +105,7 @@ func appendTime(b []byte, t time.Time) ([]byte, error) {
 		}
 		return append(b, exactTime(t, "utc")...), nil
 	case time.Local:
-		// Each replica gets its own zone, as if it had executed the command itself.
-		return append(b, exactTime(t, "local")...), nil
+		return append(b, exactTime(t, localPrefix+strconv.Itoa(offsetOf(t)))...), nil
 	default:
 		return append(b, exactTime(t, strconv.Itoa(offsetOf(t)))...), nil
 	}
@@ -141,7 +147,7 @@ func (p *plan) hasFixedZone(v reflect.Value) (found bool) {
 	return found
 }
 
-// readTimes calls f for each time in the exported parts of a value.
+// readTimes calls f for each time in the planned parts of a value.
 func (p *plan) readTimes(v reflect.Value, f func(time.Time)) {
 	if !p.showsTimes() {
 		return
@@ -161,12 +167,14 @@ func (p *plan) readTimes(v reflect.Value, f func(time.Time)) {
 			p.elem.readTimes(elem, f)
 		}
 	default:
-		if p.goType == timeType {
-			t, _ := reflect.TypeAssert[time.Time](v)
-			f(t)
+		if !v.CanAddr() {
+			v = addressable(v)
+		}
+		if p.isTime {
+			f(*timeAt(v))
 		}
 		for _, field := range p.fields {
-			field.plan.readTimes(v.Field(field.index), f)
+			field.plan.readTimes(field.of(v), f)
 		}
 	}
 }
@@ -180,11 +188,11 @@ func (p *plan) fixZonesIn(v reflect.Value, isCustom bool) {
 	if !p.showsTimes() {
 		return
 	}
-	if p.goType == timeType {
-		fixZone(v.Addr().Interface().(*time.Time), isCustom)
+	isCustom = isCustom || p.readsItself
+	if p.isTime {
+		fixZone(timeAt(v), isCustom)
 		return
 	}
-	isCustom = isCustom || p.readsItself
 	switch v.Kind() {
 	case reflect.Pointer:
 		if !v.IsNil() {
@@ -205,10 +213,16 @@ func (p *plan) fixZonesIn(v reflect.Value, isCustom bool) {
 		}
 	default:
 		for _, field := range p.fields {
-			field.plan.fixZonesIn(v.Field(field.index), isCustom)
+			field.plan.fixZonesIn(field.of(v), isCustom)
 		}
 	}
 }
+
+// isTime reports whether a type is time.Time, or is defined as one.
+func isTime(t reflect.Type) bool { return t.Kind() == reflect.Struct && t.ConvertibleTo(timeType) }
+
+// timeAt returns the address of a value whose type isTime.
+func timeAt(v reflect.Value) *time.Time { return (*time.Time)(unsafe.Pointer(v.UnsafeAddr())) }
 
 func fixZone(t *time.Time, isCustom bool) {
 	zone := t.Location()

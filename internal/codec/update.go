@@ -2,6 +2,7 @@ package codec
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json/jsontext"
 	"errors"
 	"fmt"
@@ -136,18 +137,23 @@ func (u *update) mergeInOrder(sources []source, keeps func(name string) bool) (j
 	if err != nil {
 		return nil, err
 	}
+	m := merger{keeps: keeps, structs: map[string]bool{}}
+	u.plan.addStructNames(m.structs, map[*plan]bool{})
 	next := jsontext.Value(text)
 	for _, s := range sources {
 		if u.form == exact && !s.isMarked && bytes.Contains(s.text, []byte(`"`+binaryPrefix)) {
 			return nil, fmt.Errorf("the stored value has a string that begins with %q, which the new value's form would change: "+
-				"replace the whole value", binaryPrefix)
+				"update the value with a build whose type has all its fields", binaryPrefix)
 		}
 		known, err := marshalAs(u.form, s.read)
 		if err != nil {
 			return nil, err
 		}
-		next, err = merger{keeps: keeps}.values(s.text, jsontext.Value(known), next)
+		next, err = m.values(s.text, jsontext.Value(known), next)
 		if err != nil {
+			return nil, err
+		}
+		if err := m.checkMoves(s.text, jsontext.Value(known), jsontext.Value(text)); err != nil {
 			return nil, err
 		}
 	}
@@ -164,4 +170,21 @@ func haveSameContent(a, b jsontext.Value) bool {
 		return text
 	}
 	return bytes.Equal(sorted(a), sorted(b))
+}
+
+// addStructNames adds the JSON names of all fields within a type that are structs.
+func (p *plan) addStructNames(names map[string]bool, visited map[*plan]bool) {
+	if p == nil || visited[p] {
+		return
+	}
+	visited[p] = true
+	p.elem.addStructNames(names, visited)
+	for _, planned := range p.fields {
+		f := p.goType.Field(planned.index)
+		if f.Type.Kind() == reflect.Struct {
+			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+			names[cmp.Or(name, f.Name)] = true
+		}
+		planned.plan.addStructNames(names, visited)
+	}
 }

@@ -228,6 +228,11 @@ type aliased struct{ Name string }
 func (a aliased) MarshalJSON() ([]byte, error)     { return json.Marshal(a.Name) }
 func (a *aliased) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &a.Name) }
 
+type tags []string
+
+func (t tags) MarshalJSON() ([]byte, error)     { return json.Marshal([]string(t)) }
+func (t *tags) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, (*[]string)(t)) }
+
 // color has only some values that its marshalers know.
 type color int
 
@@ -260,7 +265,8 @@ func TestOtherValuesAreRefused(t *testing.T) {
 	refused(t, []any{[]byte{1}}, "[0]", "would be read as a string")
 	refused(t, []any{json.Number("0.12345678901234567890123")}, "[0]", "the number")
 	refused(t, one[*big.Float]{new(big.Float).SetPrec(200).Quo(big.NewFloat(1), big.NewFloat(3))}, "big.Rat")
-	refused(t, one[aliased]{aliased{"caf\xe9"}}, ".F.Name")
+	refused(t, one[aliased]{aliased{"caf\xe9"}}, ".F", "replaces invalid UTF-8")
+	refused(t, one[tags]{tags{"caf\xe9"}}, ".F", "replaces invalid UTF-8")
 	refused(t, one[color]{7}, ".F", "marshalers")
 	refused(t, cycle, ".Next.Next")
 }
@@ -280,6 +286,29 @@ func TestOnlyATypeWithoutAnyValueFailsTheCheck(t *testing.T) {
 	require.ErrorContains(t, codec.Check[one[one[chan int]]](), ".F.F: a chan int cannot be written")
 	require.NoError(t, codec.Check[one[*one[chan int]]]())
 	require.NoError(t, codec.Check[one[money]]())
+}
+
+// These types have no time among their exported fields.
+type (
+	definedTime time.Time
+	hiddenTime  struct{ at time.Time }
+)
+
+func (d definedTime) MarshalJSON() ([]byte, error)     { return time.Time(d).MarshalJSON() }
+func (d *definedTime) UnmarshalJSON(text []byte) error { return (*time.Time)(d).UnmarshalJSON(text) }
+func (h hiddenTime) MarshalText() ([]byte, error)      { return h.at.MarshalText() }
+func (h *hiddenTime) UnmarshalText(text []byte) error  { return h.at.UnmarshalText(text) }
+
+func TestATimeWithinAnotherTypeDoesNotGetTheMachinesZone(t *testing.T) {
+	inZone(t, "Europe/Berlin")
+	winter := time.Date(2027, 1, 10, 12, 0, 0, 0, time.FixedZone("", 3600))
+	for _, use := range uses {
+		_, defined := roundTrip(t, definedTime(winter), use)
+		require.Same(t, winter.Location(), time.Time(defined).Location())
+
+		_, hidden := roundTrip(t, map[string]hiddenTime{"a": {winter}}, use)
+		require.Same(t, winter.Location(), hidden["a"].at.Location())
+	}
 }
 
 func TestNoTimeDependsOnTheMachinesZone(t *testing.T) {

@@ -15,47 +15,33 @@ import (
 // upgrade is final. The first kind must have no effect, and the second must have one. Only
 // a call of Apply tells them apart, so that call must be undone if it was the wrong thing.
 
-// origin is what the doubtful commands so far have shown about the application.
-type origin uint8
+// maxSavedBytes limits the snapshots that one process takes to undo such calls, so that a
+// large state and many doubtful commands do not make a replay take hours.
+const maxSavedBytes = 256 << 20
 
-const (
-	originUnknown origin = iota
-	// ownResult means that the application itself returns undecoded.Result.
-	ownResult
-	// fromTyped means that Typed does, and that the state then stays as it is.
-	fromTyped
-)
-
-// applyDoubtful applies a command whose first result was undecoded.Result, and undoes
-// that if Typed can decode it now. It needs a snapshot, so it avoids a second one if it can.
-func (t *Table) applyDoubtful(app rsm.StateMachine, index uint64, command string) string {
-	switch t.origin {
-	case ownResult:
-		return app.Apply(index, command)
-	case fromTyped:
-		return undecoded.Because(skippedBefore)
+// applyDoubtful applies a command whose first result was undecoded.Result, and undoes that
+// if Typed can decode it now. Where it cannot undo that, the check of the result stops the node.
+func (t *Table) applyDoubtful(app rsm.StateMachine, index uint64, position int, command string) string {
+	var before []byte
+	canUndo := false
+	// An application that has returned that result itself will most likely do so again.
+	if !t.hasOwnResult && t.savedBytes < maxSavedBytes {
+		var err error
+		before, err = snapshotOf(app)
+		canUndo = err == nil
+		t.savedBytes += len(before)
 	}
-	before, err := snapshotOf(app)
+
+	call := undecoded.Begin()
 	result := app.Apply(index, command)
-	_, isComplaint := undecoded.Complaint(result)
-	switch {
-	case result == undecoded.Result:
-		t.origin = ownResult
-	case err != nil:
-		// If the command has taken effect, the check of its result stops the node.
-	case isComplaint:
-		// The application may change its state outside Typed, for example to count commands.
-		if after, err := snapshotOf(app); err == nil && bytes.Equal(before, after) {
-			t.origin = fromTyped
-		}
-	case typedresult.IsDecoded(result):
-		if err := app.Restore(bytes.NewReader(before)); err != nil {
-			panic(fmt.Errorf("cannot undo a command that an earlier build could not decode, because Restore fails: %w", err))
-		}
-		t.origin = fromTyped
-		return undecoded.Because(skippedBefore)
+	t.hasOwnResult = t.hasOwnResult || result == undecoded.Result
+	if !canUndo || !typedresult.IsDecoded(result) {
+		return t.takeComplaint(call, index, position, result)
 	}
-	return result
+	if err := app.Restore(bytes.NewReader(before)); err != nil {
+		panic(fmt.Errorf("cannot undo a command that an earlier build could not decode, because Restore fails: %w", err))
+	}
+	return t.complain(index, position, skippedBefore)
 }
 
 func snapshotOf(app rsm.StateMachine) ([]byte, error) {

@@ -59,24 +59,27 @@ func (t *Table) skipOf(index uint64, position int) (isSkipped, isCertain bool) {
 
 // applyOne passes one command to the application, unless it must be skipped.
 func (t *Table) applyOne(app rsm.StateMachine, index uint64, position int, command string) string {
-	var result string
-	switch isSkipped, isCertain := t.skipOf(index, position); {
-	case isCertain:
-		result = undecoded.Because(skippedBefore)
-	case isSkipped:
-		result = t.applyDoubtful(app, index, command)
-	default:
-		result = app.Apply(index, command)
+	isSkipped, isCertain := t.skipOf(index, position)
+	if isCertain {
+		return t.complain(index, position, skippedBefore)
 	}
-	return t.takeComplaint(index, position, result)
+	if isSkipped {
+		return t.applyDoubtful(app, index, position, command)
+	}
+	call := undecoded.Begin()
+	return t.takeComplaint(call, index, position, app.Apply(index, command))
 }
 
 // takeComplaint returns a result without the decoder's complaint, which it notes.
-func (t *Table) takeComplaint(index uint64, position int, result string) string {
-	reason, isComplaint := undecoded.Complaint(result)
-	if !isComplaint {
-		return result
+func (t *Table) takeComplaint(call undecoded.Call, index uint64, position int, result string) string {
+	if reason, isComplaint := call.Complaint(result); isComplaint {
+		return t.complain(index, position, reason)
 	}
+	return result
+}
+
+// complain notes that a command could not be decoded, and returns its result.
+func (t *Table) complain(index uint64, position int, reason string) string {
 	if t.complaints == nil {
 		t.complaints = map[uint64]Complaint{}
 	}

@@ -39,7 +39,9 @@ type Table struct {
 	// skips and complaints are by log index.
 	skips      map[uint64]Skip
 	complaints map[uint64]Complaint
-	origin     origin
+	// hasOwnResult and savedBytes are for applyDoubtful.
+	hasOwnResult bool
+	savedBytes   int
 }
 
 // Add records that the entry at an index is a run with this Data, and returns the number
@@ -93,7 +95,7 @@ func (t *Table) Clear() {
 // Apply passes a command to an application, or each command of a run.
 func (t *Table) Apply(app rsm.StateMachine, index uint64, command string) string {
 	if t == nil {
-		return undecoded.WithoutComplaint(app.Apply(index, command))
+		return new(Table).applyOne(app, index, 0, command)
 	}
 	run := t.Find(index)
 	if run == nil {
@@ -127,12 +129,13 @@ func (t *Table) ApplyBatch(app rsm.Batcher, batch []rsm.Call) error {
 		calls = t.divide(batch)
 		defer clear(calls)
 	}
+	begun := undecoded.Begin()
 	if len(calls) > 0 {
 		if err := app.ApplyBatch(calls); err != nil {
 			return err
 		}
 	}
-	t.join(batch, calls)
+	t.join(begun, batch, calls)
 	return nil
 }
 
@@ -158,14 +161,14 @@ func (t *Table) divide(batch []rsm.Call) []rsm.Call {
 }
 
 // join sets the results of a batch from those of the calls that the application has got.
-func (t *Table) join(batch, calls []rsm.Call) {
+func (t *Table) join(begun undecoded.Call, batch, calls []rsm.Call) {
 	next := func(index uint64, position int) string {
 		if _, isCertain := t.skipOf(index, position); isCertain {
-			return t.takeComplaint(index, position, undecoded.Because(skippedBefore))
+			return t.complain(index, position, skippedBefore)
 		}
 		result := calls[0].Result
 		calls = calls[1:]
-		return t.takeComplaint(index, position, result)
+		return t.takeComplaint(begun, index, position, result)
 	}
 	for i := range batch {
 		index := batch[i].Index
