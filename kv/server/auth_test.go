@@ -298,7 +298,7 @@ func TestUsersNeedAllMembersToHaveTheTable(t *testing.T) {
 		defer func() { require.NoError(t, old.Close(ctx)) }()
 		err := failure(conn.RoleAdd(ctx, "r"))
 		require.Equal(t, codes.FailedPrecondition, status.Code(err))
-		require.ErrorContains(t, err, "node 3 runs version 0")
+		require.ErrorContains(t, err, "node 3 runs version 1")
 		must(conn.Put(ctx, "a", "fenced"))
 		require.Equal(t, "fenced", must(client.New(service.At(old)).Get(ctx, kv.Get(kv.Span{Key: "a"}), 0)).Results[0].Pairs[0].Value)
 	})

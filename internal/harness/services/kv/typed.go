@@ -97,6 +97,9 @@ func (t *typedCall) update(ctx context.Context) error {
 	replaced, _ := entryOf(t.old())
 	t.expect("the value that Update has seen", seen, replaced.Value)
 	t.expect("the result of Update", e, typedEntry{Key: t.name, Value: t.value, Revision: t.after.number})
+	if t.lease == 0 {
+		t.lease = t.old().Lease // which Update keeps
+	}
 	return t.checkWritten(e.Revision, nil)
 }
 

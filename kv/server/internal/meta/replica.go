@@ -10,8 +10,9 @@ import (
 	"sync/atomic"
 )
 
-// Version is the application version that introduced the table's command.
-const Version = 1
+// Version is the application version that shows that a member knows the table's command.
+// Version 1 does not, because a store without the table has that too.
+const Version = 2
 
 // swapTag begins the command that changes the table. The hash of the expected
 // table follows, and then the changes. No command of package kv begins with it.
