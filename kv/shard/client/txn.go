@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/tenet-go/tenet/kv"
 )
@@ -65,9 +66,24 @@ func (t *transaction) run(ctx context.Context, f func(*kv.Txn) error) error {
 		return notApplied(err)
 	}
 	return t.acrossHandoffs(ctx, func() error {
-		_, err := t.commit(ctx, &kv.Txn{Then: writes})
+		txn := &kv.Txn{Then: writes}
+		if t.keepsLeaseAcrossShards(txn) {
+			return notApplied(errLeaseAcrossShards)
+		}
+		_, err := t.commit(ctx, txn)
 		return err
 	})
+}
+
+// keepsLeaseAcrossShards reports whether a typed Update has written a key with a lease, and
+// the transaction has several shards. A shard can prepare only writes that depend on nothing.
+func (t *transaction) keepsLeaseAcrossShards(txn *kv.Txn) bool {
+	keepsLease := slices.ContainsFunc(txn.Then, func(o kv.Op) bool { return o.Keep&kv.KeepLease != 0 })
+	if !keepsLease {
+		return false
+	}
+	_, writesOneShard := t.Splits.Home(txn)
+	return !writesOneShard || len(t.Visits) > 1
 }
 
 // Read implements kv.Reader.
