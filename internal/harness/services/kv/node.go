@@ -49,8 +49,9 @@ var Description = &service.Description{
 		(*kv.Map[balance.Backend])(nil), (*kv.Ref[balance.Backend])(nil),
 	},
 	Uncalled: map[string]string{
-		"Map.In":      "this store runs no transaction functions",
-		"Map.Merging": "strong keys have no concurrent values",
+		"Map.In":            "this store runs no transaction functions",
+		"Map.Merging":       "strong keys have no concurrent values",
+		"Map.LastWriteWins": "strong keys have no concurrent values",
 	},
 }
 

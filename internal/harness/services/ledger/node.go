@@ -92,6 +92,7 @@ func (v variant) describe(name string, settings ...service.Setting) *service.Des
 		},
 		Uncalled: map[string]string{
 			"Node.Scheduler": ownServices, "Client.Scheduler": ownServices, "Node.LastContact": "the workload of replicated/hashicorp calls it",
+			"Node.Finalize": "a simulated cluster is new, and so final from its start",
 		},
 	}
 }
