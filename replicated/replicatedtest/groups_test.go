@@ -3,6 +3,7 @@
 package replicatedtest_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
@@ -227,15 +229,16 @@ func TestCreateAndDestroyAreAtomic(t *testing.T) {
 
 func TestToolsReadCreatedGroups(t *testing.T) {
 	farmsOfBothLogs(t, 1, func(t *testing.T, f *farm) {
-		format := func() string {
-			file, err := f.disks[1].Folder().Open("IDENTITY")
+		hasCatalog := func() bool {
+			var identity struct {
+				Catalog bool `json:"catalog"`
+			}
+			text, err := metafile.Read(f.disks[1].Folder(), "IDENTITY")
 			require.NoError(t, err)
-			text := make([]byte, 64)
-			_, err = file.ReadAt(text, 0)
-			require.NoError(t, err)
-			return string(text)
+			require.NoError(t, json.Unmarshal(text, &identity))
+			return identity.Catalog
 		}
-		require.Contains(t, format(), `format 1"`)
+		require.False(t, hasCatalog())
 		f.join(2)
 		f.join(3)
 		nodes := map[machine.NodeID]*replicated.Node{}
@@ -244,7 +247,7 @@ func TestToolsReadCreatedGroups(t *testing.T) {
 			nodes[id+1] = f.create(id+1, 11, 1, 2, 3)
 			require.NoError(t, f.servers[id+1].Destroy(t.Context(), 10))
 		}
-		require.Contains(t, format(), "format 2")
+		require.True(t, hasCatalog())
 		f.add(nodes[3], 1)
 
 		f.crash(3)

@@ -334,6 +334,13 @@ func TestSimulateUpgradeSaysWhatItOmitsForADatabase(t *testing.T) {
 	require.Contains(t, r.log, "does not test whether the new build can open an old one")
 }
 
+func TestSimulateAcceptsSomeUndecodableCommands(t *testing.T) {
+	commands := []string{`{"Itme":"lamp"}`, `{"Item":"lamp","Count":1}`}
+	replicatedtest.Simulate(t, replicatedtest.Simulation[*depot]{
+		App: newDepot, Command: func(r *rand.Rand) string { return commands[r.IntN(2)] }, Runs: 3,
+	})
+}
+
 func TestSimulateFailsForCommandsWithoutEffect(t *testing.T) {
 	for command, want := range map[string]string{
 		`{"Itme":"lamp"}`:            `no command could be decoded.*unknown field "Itme".*Typed.Encode`,

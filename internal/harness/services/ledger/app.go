@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -59,6 +60,11 @@ func Apply(app rsm.StateMachine, index uint64, command string) string {
 		view.SetLogView(index, private.VersionOf(app), TimeAt(index))
 	}
 	return ApplyAsViewed(app, index, command)
+}
+
+// resultOf is Apply, and returns the result that a node would pass on.
+func resultOf(app rsm.StateMachine, index uint64, command string) string {
+	return undecoded.WithoutComplaint(Apply(app, index, command))
 }
 
 // TimeAt makes up the log's time at an index. A run lasts only minutes, so the real time

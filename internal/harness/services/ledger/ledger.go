@@ -94,7 +94,7 @@ func (l *ledger) entryAt(position int, e entry, who string) entry {
 			l.w.Failf(exactlyOnce, "at %s, %v", who, err)
 		}
 	}
-	e.result = Apply(l.reference, e.index, e.command)
+	e.result = resultOf(l.reference, e.index, e.command)
 	e.state, e.at = l.app.hash(l.reference), l.w.Elapsed()
 	l.entries, l.positions[e.id] = append(l.entries, e), len(l.entries)
 	if l.app.Invariant != nil {
@@ -114,7 +114,7 @@ func (e entry) String() string {
 func (l *ledger) replay(position int) (app rsm.StateMachine, agrees bool) {
 	app, agrees = l.app.New(), true
 	for _, e := range l.entries[1 : position+1] {
-		agrees = Apply(app, e.index, e.command) == e.result && agrees
+		agrees = resultOf(app, e.index, e.command) == e.result && agrees
 	}
 	return app, agrees && l.app.hash(app) == l.entries[position].state
 }

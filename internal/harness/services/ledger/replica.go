@@ -156,7 +156,7 @@ func (r *replica) apply(index uint64, encoded string) string {
 	if t := r.kind.Transcript; t != nil { // before Apply, which may panic
 		t.add(logID{r.Run, r.group}, r.position(), index, c.Text)
 	}
-	result := Apply(r.app, index, c.Text)
+	result := resultOf(r.app, index, c.Text)
 	r.p.Report(applied{r.state(r.Position%compareEvery == 0), index, r.version, c, result})
 	if r.wrong || r.miscalculates {
 		result += wrongSuffix
