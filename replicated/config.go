@@ -126,14 +126,10 @@ type Config struct {
 	// meant for a Server whose host also runs machines that cannot be repaired.
 	NoRepair string
 	// TolerateDivergence keeps a node running, and lets it start, although its
-	// results or state differ from those of a majority. It then serves wrong
-	// data, and only reports the difference. See DivergedError.
+	// results or state differ from those of a majority, or from its own before a
+	// restart. It then serves wrong data, and only reports the difference. See
+	// DivergedError and ErrReplayDiffers.
 	TolerateDivergence bool
-	// StrictReplay stops a node with ErrReplayDiffers if a command has another
-	// result after a restart than when the node first executed it. By default,
-	// the node only reports that, so that a build with an intended change starts.
-	// See Typed.Apply for the changes that do not count.
-	StrictReplay bool
 	// AutoActivate makes the leader activate the version of its application as soon
 	// as all members run it, so that no operator has to. The earlier build then cannot
 	// return once the last node is upgraded. See Node.Activate.

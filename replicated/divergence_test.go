@@ -30,7 +30,6 @@ func TestARollingDeployMayChangeTheFormOfAResult(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withBuilds(t, 3, func(_ *testing.T, b *builds) {
-				b.config.StrictReplay = true
 				b.startAllAnswering(change.before)
 				b.offer(1, 5)
 				for i, id := range b.founded.IDs() {
@@ -99,16 +98,12 @@ func TestAChangedResultIsUndoneByTheEarlierBuild(t *testing.T) {
 				b.offer(2, 5)
 				b.serves(2, 5)
 				b.stop(2)
-				// The new build is the first to execute these on its node.
+				// The node has no record of these.
 				b.offer(1, 5)
 
 				b.start(2, &answeringQueue{answer: change.after})
-				diverged := b.diverges(2)
-				require.False(t, diverged.Quarantined)
-				require.ErrorContains(t, diverged, "start the earlier build")
-				require.Contains(t, b.log.String(), "has another result than when it was first executed")
+				require.ErrorContains(t, b.stopsInReplay(2), "start the earlier build")
 
-				b.config.StrictReplay = true
 				b.restart(2, earlier())
 				b.endsWell(10, 2, earlier)
 			})
@@ -156,7 +151,11 @@ func TestARollbackOfTheMajorityReleasesTheCorrectNode(t *testing.T) {
 		b.submit(1, 5)
 		require.False(t, b.diverges(3).Quarantined)
 
+		// Callers have got the results of the faulty build, so the rollback needs consent.
 		b.restart(1, correctQueue())
+		_ = b.stopsInReplay(1)
+		b.restart(3, correctQueue())
+		b.restartAccepting(1, correctQueue())
 		require.NoError(t, b.nodes[1].Read(b.ctx(), func() {}))
 		b.restart(3, correctQueue())
 		b.serves(3, 5)
@@ -174,6 +173,7 @@ func TestARollbackOfTheMajorityReleasesTheCorrectNode(t *testing.T) {
 }
 
 // All nodes have restarted with the faulty build, so the first that is rolled back stops.
+// This follows operate/failures.md#A node with other results.
 func TestARollbackOfAllNodesNeedsNoRepair(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
 		for _, id := range b.founded.IDs() {
@@ -181,13 +181,13 @@ func TestARollbackOfAllNodesNeedsNoRepair(t *testing.T) {
 		}
 		b.submit(1, 5)
 
-		b.restart(1, correctQueue())
+		b.restartAccepting(1, correctQueue())
 		require.ErrorContains(t, b.diverges(1), "if the other nodes run a faulty build, roll them back too")
-		b.restart(2, correctQueue())
+		b.restartAccepting(2, correctQueue())
 		require.NoError(t, b.nodes[2].Read(b.ctx(), func() {}))
 		b.restart(1, correctQueue())
 		b.serves(1, 5)
-		b.restart(3, correctQueue())
+		b.restartAccepting(3, correctQueue())
 
 		for _, id := range b.founded.IDs() {
 			b.serves(id, 5)
@@ -227,7 +227,6 @@ func TestTheRecordsOfAMajorityOverruleThatOfAFaultyBuild(t *testing.T) {
 		b.start(3, correctQueue())
 		b.serves(3, 5)
 
-		b.config.StrictReplay = true
 		b.start(2, correctQueue())
 		b.allAgree(5)
 
@@ -285,6 +284,7 @@ func TestAFreshlyDeployedNodeStoresNoSnapshotBeforeTheComparison(t *testing.T) {
 		b.submit(2, 50)
 		b.serves(2, 50)
 		b.stop(2)
+		b.acceptReplay(2) // so that only the peers can contradict the node
 
 		// The replay alone makes a snapshot due.
 		b.config.SnapshotBytes = 1024
@@ -346,10 +346,11 @@ func TestAWrongSnapshotNeedsARepair(t *testing.T) {
 func TestANodeThatCannotRecordTheVerdictIsQuarantined(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
 		startAllWith[firstJob](b)
-		b.submit(2, 5)
-		b.stop(2)
+		b.submit(2, 2)
+		b.restart(2, &faultyQueue{twice: 3})
+		b.serves(2, 2)
 		b.disks[2].FailWrite("RESULTS.new")
-		b.start(2, &faultyQueue{twice: 3})
+		b.submit(1, 3)
 		require.True(t, b.diverges(2).Quarantined)
 	})
 }

@@ -83,7 +83,8 @@ func TestAReplayComparesAResultWithTwoSpellings(t *testing.T) {
 				b.stopAll()
 
 				b.startAllAnswering(test.replayed)
-				require.NotZero(t, b.serves(1, 2).ReplayDiffers)
+				b.noneServes()
+				require.Contains(t, b.log.String(), replicated.ErrReplayDiffers.Error())
 			})
 		})
 	}

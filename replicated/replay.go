@@ -12,8 +12,10 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// ErrReplayDiffers means that a node with Config.StrictReplay has stopped, because a
-// command had another result than when the node first executed it.
+// ErrReplayDiffers means that a node has stopped, because a command had another result
+// than when the node first executed it. The node has neither served nor stored that result,
+// so the earlier build continues with all data. See [Typed.Apply] for the changes that do
+// not count.
 var ErrReplayDiffers = errors.New("the replay of the log differs")
 
 // UndecodableError reports that [Typed] cannot decode a command that was executed before,
@@ -68,7 +70,6 @@ func (s *Server) openJournal(n *Node, snapshot uint64) error {
 		Persistent: n.database != nil,
 		GroupID:    n.number,
 		Logger:     n.config.Logger,
-		Strict:     n.config.StrictReplay,
 		Tolerant:   n.config.TolerateDivergence,
 		Journal:    n.journal,
 		IsFinal:    n.host.IsFinal,
@@ -148,7 +149,8 @@ func (n *Node) checkResults(results applier.Results) error {
 	}
 	if difference, ok := errors.AsType[*replay.Difference](err); ok {
 		return applierOwner{n}.report(fmt.Errorf("replicated: %w in group %d: %w; "+
-			"start the earlier build, or unset Config.StrictReplay to accept the change; see %s",
+			"the node has not stored that result: start the earlier build, or let Apply depend only on the commands and the snapshot; "+
+			`to accept the other results and the state that they lead to, run "tenet node unblock --dir DIR replay"; see %s`,
 			ErrReplayDiffers, n.number, difference, replay.ResultManual))
 	}
 	return err

@@ -17,6 +17,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/unblock"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery"
 	"github.com/tenet-go/tenet/replicated"
@@ -228,6 +229,30 @@ func (b *builds) forget(id machine.NodeID) {
 	dir, err := b.disks[id].Folder().Sub("blobs-1")
 	require.NoError(b.t, err)
 	require.NoError(b.t, dir.Remove("RESULTS"))
+}
+
+// stopsInReplay checks that a node serves no read, and stops because of another result.
+func (b *builds) stopsInReplay(id machine.NodeID) error {
+	b.t.Helper()
+	n := b.nodes[id]
+	require.Error(b.t, n.Read(b.ctx(), func() { b.t.Errorf("node %d serves a read", id) }))
+	err := n.Wait(b.ctx())
+	require.ErrorIs(b.t, err, replicated.ErrReplayDiffers, "node %d", id)
+	return err
+}
+
+// acceptReplay is "tenet node unblock --dir DIR replay".
+func (b *builds) acceptReplay(id machine.NodeID) {
+	b.t.Helper()
+	config := unblock.Config{Folder: b.disks[id].Folder(), Confirm: func(string) error { return nil }}
+	require.NoError(b.t, unblock.Run(b.ctx(), config, "replay"))
+}
+
+func (b *builds) restartAccepting(id machine.NodeID, app jobCounter) {
+	b.t.Helper()
+	b.stop(id)
+	b.acceptReplay(id)
+	b.start(id, app)
 }
 
 // submit has jobs of the first build acknowledged, and waits until all is quiet.

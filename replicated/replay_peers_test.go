@@ -130,7 +130,6 @@ func TestAFollowerRefusesCommandsFromBeforeTheSnapshot(t *testing.T) {
 // A caller has sent a new field too early. The upgrade and a new node must not execute it.
 func TestARejectedCommandHasNoEffectOnAnyNode(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
-		b.config.StrictReplay = true
 		startAllWith[jobWithoutTrace](b)
 		// The later commands make the record longer than one answer.
 		commands := make([]firstJob, 5000)
@@ -180,7 +179,6 @@ func TestALaggingNodeLearnsOfARejectedCommandThatTheLeaderHasNotReplayedYet(t *t
 
 func TestANewNodeAcceptsAResultThatChangedWithASnapshot(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
-		b.config.StrictReplay = true
 		startAllWith[firstJob](b)
 		b.settle()
 		for _, n := range b.nodes {
@@ -301,6 +299,7 @@ func TestTwoNodesBecomeReadyWithANewResultAfterAWholeRestart(t *testing.T) {
 		synctest.Wait()
 		b.stopAll()
 		for id := range b.founded {
+			b.acceptReplay(id)
 			b.start(id, &jobQueue[firstJob]{offset: 1})
 		}
 		b.serves(1, 10)

@@ -212,7 +212,6 @@ func TestAnAddedFieldWithoutAVersionCostsNeitherDataNorTheCluster(t *testing.T) 
 
 func TestACommandThatNeverCouldBeDecodedIsSkipped(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
-		b.config.StrictReplay = true
 		startAllWith[firstJob](b)
 		b.leader()
 		b.stop(3)
@@ -263,36 +262,6 @@ func TestADirectoryWithoutARecordReportsWhatItSkips(t *testing.T) {
 	}
 }
 
-func TestAChangedResultIsReported(t *testing.T) {
-	withBuilds(t, 1, func(t *testing.T, b *builds) {
-		startAllWith[firstJob](b)
-		b.submit(1, 10)
-		b.killAll((*disktest.Disk).Kill)
-
-		b.start(1, &jobQueue[firstJob]{offset: 1})
-		s := b.serves(1, 10)
-		require.EqualValues(t, firstJobIndex, s.ReplayDiffers)
-		require.Contains(t, strings.Join(s.Problems(), "\n"), "log index 3 has another result")
-		require.Contains(t, b.log.String(), "log index 3 has another result")
-		b.stopAll()
-
-		b.config.StrictReplay = true
-		n := b.start(1, &jobQueue[firstJob]{offset: 1})
-		require.Error(t, n.Read(b.ctx(), t.Fail))
-		require.ErrorIs(t, n.Err(), replicated.ErrReplayDiffers)
-		require.ErrorContains(t, n.Err(), "log index 3")
-		b.stopAll()
-
-		// After a snapshot, nothing is replayed that could differ.
-		startAllWith[firstJob](b)
-		b.allServe(10)
-		require.NoError(t, b.nodes[1].Compact())
-		b.stopAll()
-		b.start(1, &jobQueue[firstJob]{offset: 1})
-		b.allServe(10)
-	})
-}
-
 // copyingQueue decodes a copy of each command, as one that unpacks it would.
 type copyingQueue struct{ jobQueue[firstJob] }
 
@@ -326,10 +295,9 @@ func TestReadyWaitsForTheComparison(t *testing.T) {
 			startAllWith[firstJob](b)
 			b.submit(1, 10)
 			time.Sleep(5 * time.Second) // virtual; the nodes compare their results
-			b.stop(2)
-			n := b.start(2, &jobQueue[firstJob]{offset: 1})
+			b.restartAccepting(2, &jobQueue[firstJob]{offset: 1})
 			for range 200 {
-				require.Error(t, n.Ready(b.ctx()), "%d nodes", size)
+				require.Error(t, b.nodes[2].Ready(b.ctx()), "%d nodes", size)
 				time.Sleep(50 * time.Millisecond) // virtual
 			}
 			b.serves(1, 10)
@@ -361,13 +329,15 @@ func TestReadyWaitsForTheComparisonAfterAVerification(t *testing.T) {
 				}
 
 				b.stop(3) // no majority can decide
-				b.restart(2, &jobQueue[firstJob]{offset: 1})
+				b.restartAccepting(2, &jobQueue[firstJob]{offset: 1})
 				for range 200 {
 					require.Error(t, b.nodes[2].Ready(b.ctx()))
 					time.Sleep(50 * time.Millisecond) // virtual
 				}
 
-				b.restart(2, new(jobQueue[firstJob]))
+				require.NoError(t, b.nodes[2].Err(), "the node waits, and has not stopped")
+
+				b.restartAccepting(2, new(jobQueue[firstJob]))
 				b.serves(2, 10)
 			})
 		})
@@ -410,7 +380,6 @@ func TestADatabaseCommitsNothingAfterAnUndecodableCommand(t *testing.T) {
 
 func TestAFormerTypeKeepsAllJobs(t *testing.T) {
 	withBuilds(t, 3, func(_ *testing.T, b *builds) {
-		b.config.StrictReplay = true
 		startAllWith[firstJob](b)
 		typed := replicated.Typed[jobWithoutTrace, int]{Former: []replicated.Decoder[jobWithoutTrace]{
 			replicated.FromJSON(func(old firstJob) jobWithoutTrace { return jobWithoutTrace{Name: old.Name} }),

@@ -1,6 +1,7 @@
 package replicated_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -157,7 +158,7 @@ func TestOneDifferingResultOfASharedEntryIsFound(t *testing.T) {
 			b.share(commands...)
 			b.stop(1)
 			b.start(1, &lapsingQueue{job: 10})
-			require.EqualValues(t, sharedIndex, b.serves(1, 21).ReplayDiffers)
+			require.ErrorContains(t, b.stopsInReplay(1), fmt.Sprintf("log index %d ", sharedIndex))
 		})
 	})
 	t.Run("between nodes", func(t *testing.T) {

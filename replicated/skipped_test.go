@@ -70,7 +70,6 @@ func TestARefusedCommandInAnEnvelopeHasNoEffectInALaterBuild(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withBuilds(t, 3, func(_ *testing.T, b *builds) {
-				b.config.StrictReplay = true
 				c.start(b, c.strict)
 				b.stop(3) // so that it has only the leader's record
 				b.offerWrapped()

@@ -79,7 +79,8 @@ type Status struct {
 	Diverged uint64          `json:"diverged,omitempty"`
 	Replicas []ReplicaStatus `json:"replicas,omitempty"`
 	// ReplayDiffers is the first index at which a command has had another result since
-	// the start than when it was first executed, or 0. See Config.StrictReplay.
+	// the start than when it was first executed, or 0. A node gets past it only with
+	// consent: see [ErrReplayDiffers] and Config.TolerateDivergence.
 	ReplayDiffers uint64 `json:"replay_differs,omitempty"`
 	// Skipped counts the commands that [Typed] could not decode since the start, and of
 	// which no node could tell whether an earlier build has executed them.

@@ -149,8 +149,7 @@ func runDeployment(t *testing.T, withSnapshots bool, steps func(*deployment)) {
 	first := firstStock()
 	builds := map[machine.NodeID]stockBuild{1: first, 2: first, 3: first}
 	config := replicatedtest.Config{
-		AppOf:  func(id machine.NodeID) rsm.StateMachine { return builds[id].app() },
-		Change: func(c *replicated.Config) { c.StrictReplay = true },
+		AppOf: func(id machine.NodeID) rsm.StateMachine { return builds[id].app() },
 	}
 	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
 		d := &deployment{Cluster: c, t: t, builds: builds, current: first, callers: first, withSnapshots: withSnapshots}

@@ -153,7 +153,7 @@ func TestThreeWaysToDiverge(t *testing.T) {
 		err      string // of the node that has stopped
 	}{
 		{"restart", cluster{}, restart, []string{"5", "5", "5"}, ""},
-		{"restart, naive", cluster{naive: true}, restart, []string{"5", "stopped", "5"}, "node 2 has diverged"},
+		{"restart, naive", cluster{naive: true}, restart, []string{"5", "stopped", "5"}, "the replay of the log differs"},
 		{"disk error", cluster{}, diskError, []string{"10", "10", "stopped"}, "database not open"},
 		{"disk error, naive", cluster{naive: true}, diskError, []string{"10", "10", "stopped"}, "node 3 has diverged"},
 		{"upgrade", cluster{old: 3}, func(c *cluster) {

@@ -36,6 +36,10 @@ const HistoryFile = "NODE-HISTORY"
 // node has computed since its snapshot.
 const ResultsFile = "RESULTS"
 
+// AcceptedFile is beside ResultsFile if the next start may replay the log with other
+// results. That start removes it.
+const AcceptedFile = "ACCEPT-REPLAY"
+
 // Verdict is the part of HistoryFile that a named node reads before its host opens.
 type Verdict struct {
 	// OutdatedBy is the peer that has shown the directory to be an old copy.

@@ -57,6 +57,7 @@ func Reasons() []Reason {
 		{"history", "a cluster on disk snapshots is to start, only so that its data can be read", checkHistory},
 		{"corrupt", "a metadata file that the node can learn again is corrupt, and so is its copy", checkCorrupt},
 		{"quarantine", "a quarantined node has the only correct state, and is to be recovered", checkQuarantine},
+		{"replay", "the next start is to accept that the logged commands have other results", checkReplay},
 		{"results", "a disk error keeps the node from reading its record of results", checkResults},
 		{"schemes", "a member of tenet-kv has missed a peer's change from https to http", checkSchemes},
 	}

@@ -73,7 +73,7 @@ func runWithClocks(t *testing.T, script func(*clockCluster)) {
 
 func (c *clockCluster) runNode(p *sim.Process, change func(*replicated.Config)) error {
 	config := replicated.Config{
-		ID: p.Machine.ID, Peers: c.Peers(), SegmentBytes: 1 << 16, StrictReplay: true,
+		ID: p.Machine.ID, Peers: c.Peers(), SegmentBytes: 1 << 16,
 		Logger: p.Logger, Folder: p.Folder, Network: p.Network,
 	}
 	change(&config)

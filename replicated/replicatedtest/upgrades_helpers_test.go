@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/unblock"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
@@ -46,6 +47,7 @@ func (r *release) Digest() io.WriterTo {
 // fleet is a cluster whose next node starts with a copy of next.
 type fleet struct {
 	*replicatedtest.Cluster
+	t      *testing.T
 	next   release
 	config replicated.Config // of the last start
 	change func(*replicated.Config)
@@ -68,6 +70,7 @@ func runFleet(t *testing.T, log replicated.Log, f func(*testing.T, *fleet)) {
 		},
 	}, func(t *testing.T, cluster *replicatedtest.Cluster) {
 		c.Cluster = cluster
+		c.t = t
 		for i := range 5 {
 			countTo(t, c.Node(1), i+1)
 		}
@@ -75,9 +78,14 @@ func runFleet(t *testing.T, log replicated.Log, f func(*testing.T, *fleet)) {
 	})
 }
 
-// restart restarts a node with a version, and with a value that it has kept.
+// restart restarts a node with a version, and with a value that it has kept. The node accepts
+// the other results of that value, so only its peers can contradict it.
 func (c *fleet) restart(id machine.NodeID, version uint64, kept int) {
 	c.Stop(id)
+	if kept != 0 {
+		config := unblock.Config{Folder: c.Disk(id).Folder(), Confirm: func(string) error { return nil }}
+		require.NoError(c.t, unblock.Run(c.t.Context(), config, "replay"))
+	}
 	c.next.version, c.next.value = version, kept
 	c.Start(id)
 	c.next.value = 0

@@ -111,9 +111,8 @@ const (
 type clipperCluster struct {
 	*testing.T
 	name, dir string
-	// result and strict apply to the nodes that start from now on.
+	// result applies to the nodes that start from now on.
 	result func(clip) (any, error)
-	strict bool
 
 	network  *transporttest.Net
 	nodes    []*replicated.Node
@@ -140,7 +139,7 @@ func (c *clipperCluster) start(ids ...machine.NodeID) {
 		name := fmt.Sprint("node", id)
 		config := replicated.Config{
 			ID: id, Dir: filepath.Join(c.dir, name), Network: c.network.Host(name), SegmentBytes: 64 << 10,
-			Peers: replicated.Peers{}, Join: id > 3, StrictReplay: c.strict,
+			Peers: replicated.Peers{}, Join: id > 3,
 		}
 		for _, peer := range []machine.NodeID{1, 2, 3, id} {
 			config.Peers[peer] = clipperAddress(peer)

@@ -81,7 +81,6 @@ func startLedger(e *env) service {
 	var ledgers []*ledger
 	for _, id := range peers.IDs() {
 		c := e.config(id)
-		c.StrictReplay = true
 		l := newLedger(e)
 		n := must(replicated.Start(e.ctx(), l, c))
 		e.stops = append(e.stops, func() error { return n.Close(e.ctx()) })

@@ -69,7 +69,6 @@ func describeDeposit(d deposit) string { return fmt.Sprint(d.Amount) }
 func runAccount[C any](e *env, describe func(C) string, commands ...string) (text string, err error) {
 	c := e.config(1)
 	c.Peers = replicated.Peers{1: peers[1]}
-	c.StrictReplay = true
 	app := &account[C]{describe: describe}
 	n, err := replicated.Start(e.ctx(), app, c)
 	if err != nil {

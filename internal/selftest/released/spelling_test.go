@@ -58,30 +58,25 @@ func (c *clipperCluster) requireHealthy() string {
 }
 
 func TestResultsOfAnotherGoAreNoDivergence(t *testing.T) {
-	for name, strict := range map[string]bool{"default": false, "strict": true} {
-		t.Run(name, func(t *testing.T) {
-			forEachClipperCluster(t, func(c *clipperCluster, release string) {
-				c.strict = strict
-				c.start(1, 2, 3)
-				require.Equal(c, readFixture(release, c.name+".txt"), c.requireHealthy())
+	forEachClipperCluster(t, func(c *clipperCluster, release string) {
+		c.start(1, 2, 3)
+		require.Equal(c, readFixture(release, c.name+".txt"), c.requireHealthy())
 
-				results := c.applyClips()
-				if release == releaseDd5ee4edOldJSON.name {
-					require.NotEqual(c, readFixture(release, "clips-results.txt"), results, "the spelling has changed")
-				}
-				state := c.requireHealthy()
+		results := c.applyClips()
+		if release == releaseDd5ee4edOldJSON.name {
+			require.NotEqual(c, readFixture(release, "clips-results.txt"), results, "the spelling has changed")
+		}
+		state := c.requireHealthy()
 
-				c.start(4)
-				voter := replicated.Member{ID: 4, Kind: replicated.Voter, Address: clipperAddress(4)}
-				require.NoError(c, c.nodes[0].Add(c.ctx(), voter))
-				require.Equal(c, state, c.requireHealthy())
+		c.start(4)
+		voter := replicated.Member{ID: 4, Kind: replicated.Voter, Address: clipperAddress(4)}
+		require.NoError(c, c.nodes[0].Add(c.ctx(), voter))
+		require.Equal(c, state, c.requireHealthy())
 
-				c.stop()
-				c.start(1, 2, 3, 4)
-				require.Equal(c, state, c.requireHealthy())
-			})
-		})
-	}
+		c.stop()
+		c.start(1, 2, 3, 4)
+		require.Equal(c, state, c.requireHealthy())
+	})
 }
 
 // The tolerance for another spelling must not hide that the application has changed.
@@ -96,6 +91,10 @@ func TestChangedResultBesideOtherSpellingsIsNoticed(t *testing.T) {
 		// Node 3 replays the command, and finds the difference in its own record.
 		c.start(3)
 		c.start(1)
-		require.Eventually(c, func() bool { return must(c.nodes[0].Status()).ReplayDiffers != 0 }, time.Minute, time.Second)
+		require.ErrorIs(c, c.nodes[0].Wait(c.ctx()), replicated.ErrReplayDiffers)
+		for _, n := range c.nodes {
+			_ = n.Close(c.ctx()) // node 1 may have stopped for the same reason
+		}
+		c.nodes = nil
 	})
 }

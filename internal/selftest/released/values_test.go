@@ -109,7 +109,6 @@ func (e *env) runValueStores(f func(anySamples, *valueStores)) {
 	s := &valueStores{env: e}
 	e.start = func(*env) service {
 		typed := e.loneConfig(typedSlot)
-		typed.StrictReplay = true // each result must be the one that the release has recorded
 		s.typed = must(replicated.Open(typed))
 		e.stops = append(e.stops, s.typed.Close)
 

@@ -25,6 +25,22 @@ var _ = register(
 		harmless: losePower,
 	},
 	remedy{
+		name:   "a replay with other results",
+		advice: []string{"the node has not stored that result: start the earlier build"},
+		on:     bothLogs,
+		cause: func(w *world) {
+			w.stop(2)
+			w.servers[2].bug = wrongResults
+			w.start(2)
+			w.refused(w.awaitFailure(2))
+		},
+		follow: func(w *world) {
+			w.servers[2].bug = noBug
+			w.start(2)
+		},
+		harmless: losePower,
+	},
+	remedy{
 		name:   "a wrong state that verify has found",
 		advice: []string{repairDivergedAdvice, "differs from that of %s; %s (see docs/operate/failures.md)"},
 		manual: []quote{{failures, "3. [Repair the node](#a-corrupt-log), and start it."}},
@@ -97,6 +113,7 @@ var _ = register(
 
 // deployBug leaves node 2 stopped, after the others have contradicted its faulty build.
 func deployBug(w *world, b bug) {
+	w.must(w.replica(2).Compact()) // or else its own record may contradict the build first
 	w.stop(2)
 	w.servers[2].bug = b
 	w.start(2)

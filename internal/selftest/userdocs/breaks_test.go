@@ -15,6 +15,8 @@ const release = "15c13a1f2"
 var goneNames = []string{
 	// It was easily taken for replicated.ErrDiverged. Use host.ErrLogsDiffer.
 	"host.ErrDiverged",
+	// It is the default.
+	"Config.StrictReplay",
 	// These were aliases of internal functions, which only Tenet's checks call.
 	"rafttest.Abstraction",
 	"twopctest.Abstraction",

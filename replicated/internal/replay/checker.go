@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -63,9 +64,8 @@ func (r *Revival) Error() string {
 type Config struct {
 	GroupID uint64
 	Logger  *slog.Logger
-	// Strict makes a Difference an error.
-	Strict bool
-	// Tolerant lets a node pass the index at which a majority has contradicted it.
+	// Tolerant lets a node pass a Difference, and the index at which a majority has
+	// contradicted it.
 	Tolerant bool
 	// Persistent means that the application commits each result to a database.
 	Persistent bool
@@ -94,14 +94,14 @@ type Checker struct {
 
 // Report is what a Checker has found since the start, without stopping the node.
 type Report struct {
-	// Differs is the first index with a Difference, or 0.
+	// Differs is the first index with a Difference that was accepted or tolerated, or 0.
 	Differs uint64
 	// Skipped counts the undecodable commands that were skipped without evidence.
 	Skipped uint64
 	// firstSkipped and reason describe the first of them.
 	firstSkipped uint64
 	reason       string
-	// shown is the difference that the report describes.
+	// shown is the tolerated difference that the report describes.
 	shown Difference
 	// remedy is how to undo a change of the history.
 	remedy string
@@ -226,13 +226,32 @@ func (c *Checker) compare(r result, first uint64) error {
 	if difference.WasSkipped && r.isDecoded() {
 		return &Revival{Index: index}
 	}
-	if c.config.Strict {
+	if c.config.Journal.accepts(index) {
+		c.accept(r)
+		return nil
+	}
+	if !c.config.Tolerant {
 		return &difference
 	}
 	if report, isNews := c.note(difference); isNews {
 		c.config.Logger.Warn(report.difference(), "group", c.config.GroupID, "index", index)
 	}
 	return nil
+}
+
+// accept makes a result the one that later replays must repeat.
+func (c *Checker) accept(r result) {
+	c.config.Journal.correct(r.index, r.Loose)
+	c.mu.Lock()
+	isFirst := c.report.Differs == 0
+	if isFirst {
+		c.report.Differs = r.index
+	}
+	c.mu.Unlock()
+	if isFirst {
+		c.config.Logger.Warn("the replay has other results from this index on, which the operator has accepted",
+			"group", c.config.GroupID, "index", r.index)
+	}
 }
 
 // isSkip reports whether a hash is that of an undecodable command.
@@ -247,9 +266,8 @@ func isSkip(index, hash uint64) bool {
 func (c *Checker) note(d Difference) (_ Report, isNews bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.report.Differs == 0 {
-		c.report.Differs = d.Index
-	} else if !d.WasSkipped || c.report.shown.WasSkipped {
+	c.report.Differs = cmp.Or(c.report.Differs, d.Index)
+	if c.report.shown.Index != 0 && (!d.WasSkipped || c.report.shown.WasSkipped) {
 		return c.report, false
 	}
 	c.report.shown = d
@@ -326,7 +344,7 @@ func (c *Checker) Awaited() uint64 { return c.awaited.Load() }
 
 // Problems describes the findings, one sentence each.
 func (r Report) Problems() (problems []string) {
-	if r.Differs != 0 {
+	if r.shown.Index != 0 {
 		problems = append(problems, r.difference())
 	}
 	if r.Skipped != 0 {

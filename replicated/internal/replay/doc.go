@@ -2,7 +2,8 @@
 //
 // A node records a hash of the result of each command that it executes. After a
 // restart, it executes the commands since its snapshot again, and a [Checker] compares
-// the results with that record.
+// the results with that record. Another result stops the node, unless the operator has
+// accepted that for this start. It then replaces the recorded one.
 //
 // A command that the application cannot decode has no effect. Skipping it is right only
 // if no build has executed it, so the Checker looks for evidence, in this order:

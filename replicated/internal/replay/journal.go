@@ -37,6 +37,8 @@ type Journal struct {
 	// urgent makes Run sync at once, and send the result to synced. That happens only once.
 	urgent chan struct{}
 	synced chan error
+	// acceptedUntil is the last index whose result the replay may change, or 0.
+	acceptedUntil uint64
 
 	mu     sync.Mutex
 	record record
@@ -85,6 +87,13 @@ func OpenJournal(rt *sched.Scheduler, c JournalConfig) (*Journal, error) {
 			datadir.ResultsFile, c.GroupID, err)
 	}
 	j.written = j.record.last()
+	consents, err := takeConsent(c.Dir)
+	if err != nil {
+		return nil, fmt.Errorf("replicated: group %d: %w", c.GroupID, err)
+	}
+	if consents {
+		j.acceptedUntil = j.record.last()
+	}
 	if invalid > 0 {
 		c.Logger.Info("the record of results has a torn or corrupt end, so later results are not compared",
 			"group", c.GroupID, "index", j.written, "bytes", invalid)

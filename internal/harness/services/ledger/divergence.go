@@ -56,7 +56,8 @@ func (r *planned) checkMiscalculation() {
 			}
 			return err
 		})
-		if errors.Is(err, replicated.ErrDiverged) {
+		// After a restart, the node may find that its own record has the wrong result.
+		if errors.Is(err, replicated.ErrDiverged) || errors.Is(err, replicated.ErrReplayDiffers) {
 			return nil
 		}
 		return err

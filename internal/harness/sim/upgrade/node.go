@@ -52,7 +52,7 @@ func stopped(b build, err error) *finding {
 	switch {
 	case errors.As(err, new(*replicated.UndecodableError)):
 		return found(decodable, "%v stops at a command that it cannot decode: %v", b, err)
-	case errors.Is(err, replicated.ErrDiverged):
+	case errors.Is(err, replicated.ErrDiverged), errors.Is(err, replicated.ErrReplayDiffers):
 		return found(equalResults, "%v stops, because its results differ from earlier ones or from those of other nodes: %v", b, err)
 	}
 	return found(keepsRunning, "%v stops: %v", b, err)
