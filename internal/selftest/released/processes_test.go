@@ -108,7 +108,8 @@ const (
 // named nodes have drawn their own.
 type processes struct {
 	*testing.T
-	named            bool // nodes start with names instead of IDs
+	named            bool   // nodes start with names instead of IDs
+	cluster          string // the name, unless it is the default one
 	dir              string
 	peers, endpoints replicated.Peers
 	args             func(machine.NodeID) []string // the program's own arguments
@@ -159,7 +160,7 @@ func (c *processes) tlsFlags() []string {
 }
 
 func (c *processes) clientConfig() replicated.ClientConfig {
-	return replicated.ClientConfig{TLS: c.tls}
+	return replicated.ClientConfig{Cluster: c.cluster, TLS: c.tls}
 }
 
 func (c *processes) addresses() []string { return slices.Sorted(maps.Values(c.peers)) }

@@ -38,10 +38,13 @@ type rolling struct {
 	persistent bool
 	// isNeverFinal means that the service needs no finalization.
 	isNeverFinal bool
+	// cluster is the name that the program sets, if any.
+	cluster string
 }
 
 func (r rolling) run(t *testing.T, old, current program) {
 	c := newProcesses(t, cmp.Or(r.nodes, 3))
+	c.cluster = r.cluster
 	words := strings.Fields(r.command)
 	c.runRole(words[0], words[1:]...)
 	if r.tls {

@@ -87,7 +87,7 @@ var upgradeCases = []upgradeCase{
 		command: "bft", nodes: 4, isNeverFinal: true, remote: true, workloads: registerLoads, atEachStage: actions{(*processes).awaitCheckpoints},
 	}.run},
 	{"register", allServices, rolling{command: "register", workloads: registerLoads}.run},
-	{"benor", allServices, rolling{command: "benor", workloads: workloads{newDecisionsLoad}}.run},
+	{"benor", allServices, rolling{command: "benor", cluster: "released", workloads: workloads{newDecisionsLoad}}.run},
 	{"paxoscommit", allServices, rolling{command: "paxoscommit", workloads: workloads{newCommitLoad}}.run},
 	{"coordinator", allServices, rolling{command: "coordinator", log: true, workloads: workloads{newCommitLoad}}.run},
 
