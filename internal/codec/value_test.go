@@ -62,7 +62,7 @@ func marked[T any](t *testing.T, value, want T) {
 		text, read := roundTrip(t, value, use)
 		assert.Equal(t, want, read, text)
 		assert.True(t, codec.IsMarked(text), text)
-		assert.Error(t, json.Unmarshal([]byte(text), new(T)))
+		require.Error(t, json.Unmarshal([]byte(text), new(T)))
 		_, hasOldForm := codec.Unmarked(text)
 		assert.False(t, hasOldForm)
 	}
