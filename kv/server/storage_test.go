@@ -118,6 +118,8 @@ func TestStoreOnDiskSurvives(t *testing.T) {
 	c.stop(0)
 
 	renumbered := func() {
+		// The revisions follow a slow clock, each of whose milliseconds adds 1,000.
+		time.Sleep(2 * slowdown * time.Millisecond)
 		c.start(0)
 		got := must(c.dial(c.servers[0]).Get(ctx, "", clientv3.WithPrefix()))
 		require.Len(t, got.Kvs, 30)
