@@ -36,12 +36,13 @@ func (h *Held) Run(ctx context.Context, work func(ctx context.Context) error) (e
 	inner, cancel := context.WithCancelCause(lock.WithToken(ctx, h.Token()))
 	defer cancel(nil)
 	w := &workContext{Context: inner, cancel: cancel, held: h}
-	defer s.rt.OnDone(h.ctx, w.check)()
 
 	// The work ends after its release. Otherwise Close would end the session first, and
 	// the release would fail.
 	s.works.begin(w)
 	defer s.works.end(w)
+	// This follows begin, so that the cause after Close is always ErrClosed, and not the release.
+	defer s.rt.OnDone(h.ctx, w.check)()
 	defer func() {
 		w.returned.Store(true)
 		// With this context, Close also limits a release that gets no response.
