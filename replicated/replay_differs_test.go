@@ -1,6 +1,7 @@
 package replicated_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -61,11 +62,15 @@ func TestOtherResultsAreAcceptedOnce(t *testing.T) {
 		for _, id := range b.founded.IDs() {
 			b.restartAccepting(id, withOffset(1))
 		}
+		var differs []uint64
 		for _, id := range b.founded.IDs() {
 			s := b.serves(id, 10)
-			require.EqualValues(t, firstJobIndex, s.ReplayDiffers)
 			require.Empty(t, s.Problems())
+			differs = append(differs, s.ReplayDiffers)
 		}
+		// The last node to replay needs no consent if the other two have recorded the new results.
+		slices.Sort(differs)
+		require.Equal(t, []uint64{firstJobIndex, firstJobIndex}, differs[1:])
 
 		// The new results are the recorded ones now.
 		b.stopAll()
