@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -32,8 +33,26 @@ func background(t *testing.T, args ...string) func() string {
 	}
 }
 
+// mergedOutput takes both streams of a command, which a server writes from different goroutines.
+type mergedOutput struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (m *mergedOutput) Write(b []byte) (int, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.text.Write(b)
+}
+
+func (m *mergedOutput) String() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.text.String()
+}
+
 func output(ctx context.Context, args ...string) (int, string) {
-	var out strings.Builder
+	var out mergedOutput
 	code := run(ctx, args, strings.NewReader("two\nlines"), &out, &out)
 	return code, out.String()
 }
