@@ -30,7 +30,7 @@ verify: ## run all checks for each protocol, with small bounds
 verify-deep: ## the same with large bounds: hours, and 10 GB of temporary files
 	go run ./cmd/tenet verify --deep
 
-release-check: ## run all that the README claims, and write a report: 2 to 3 hours
+release-check: ## run all that the README claims, and write a report: over 3 hours
 	$(CHECKS) release
 
 soak: ## run the other checks in a random order: make soak BUDGET=8h
