@@ -1,4 +1,4 @@
-//go:build !extended
+//go:build !extended || race
 
 package simulation
 
