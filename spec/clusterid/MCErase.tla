@@ -5,7 +5,7 @@ EXTENDS ClusterID
 Pair == {11, 12}
 
 Member(n, data) == [WithName("production", n, Pair, data) EXCEPT !.founders = {1}]
-Current(n) == [Grown(NamedDisk(n, Pair, 2)) EXCEPT !.data = @ \cup {1}]
+Current(n) == [Grown(NamedDisk(n, Pair)) EXCEPT !.data = @ \cup {1}]
 
 \* The other node loses its disk at any time.
 Removed ==
@@ -16,7 +16,7 @@ Outside(kind) ==
     [Removed EXCEPT !.machines[12].disk.outside = kind, !.faults = @ \cup {<<"write", 12>>}]
 
 \* The founder runs on a copy from the time when it was the only voter.
-OldCopy == [Stopped(Member(11, NamedDisk(11, {11}, 2))) EXCEPT !.genuine = FALSE]
+OldCopy == [Stopped(Member(11, NamedDisk(11, {11}))) EXCEPT !.genuine = FALSE]
 
 \* The other node has the only copy of a later write, and was removed.
 Reverted ==
@@ -26,7 +26,7 @@ Reverted ==
 \* Two other nodes have a quorum.
 Overtaken ==
     LET all == {11, 12, 13}
-        member(n) == [Member(n, Grown(NamedDisk(n, all, 2))) EXCEPT !.dns = all]
+        member(n) == [Member(n, Grown(NamedDisk(n, all))) EXCEPT !.dns = all]
     IN Story([n \in all |-> IF n = 11 THEN [OldCopy EXCEPT !.dns = all] ELSE member(n)])
 
 MCStories ==

@@ -1,41 +1,36 @@
 ---------------------------- MODULE MCLostDisks -----------------------------
-\* Nodes without names lose their disks, or get a longer list of Peers.
+\* Nodes start on empty disks, at their first deployment or beside their cluster.
 EXTENDS ClusterID
 
 All == {11, 12, 13}
 
-\* Node 1 has the only copy. It calls the other two, and exits for good.
-Refused ==
-    LET machine(n) == Numbered("production", n, PeersAt(All), IF n = 11 THEN NumberedDisk(n, All, 2) ELSE EmptyDisk)
-    IN [Story([n \in All |-> Stopped(machine(n))]) EXCEPT !.faults = {<<"vanish", 11>>}]
+Empty(n) == Numbered("production", n, PeersAt(All), EmptyDisk)
+Member(n) == Numbered("production", n, PeersAt(All), NumberedDisk(n, All))
 
-\* Node 1 has run alone. Its Peers now list two new nodes, which have founded a cluster.
-Extended ==
-    LET second(n) == [NumberedDisk(n, {12, 13}, 3) EXCEPT !.cluster.nodes = {1, 2, 3}, !.log.voters = {1, 2, 3}]
-        machine(n) == Numbered("production", n, PeersAt(All), IF n = 11 THEN NumberedDisk(n, {11}, 2) ELSE second(n))
-    IN [Story([n \in All |-> [machine(n) EXCEPT !.dynamic = TRUE]]) EXCEPT !.delays = 1]
+\* An operator runs an init, and disks are lost before, during or after it.
+Created ==
+    [Story([n \in All |-> Empty(n)]) EXCEPT !.init = 11, !.faults = {<<"lose", 11>>, <<"lose", 12>>}, !.delays = 1]
 
-\* The same, but all three start together.
-ExtendedAtOnce ==
-    [Extended EXCEPT
-       !.machines = [n \in All |-> Stopped([Extended.machines[n] EXCEPT !.disk = IF n = 11 THEN @ ELSE EmptyDisk])],
-       !.delays = 0,
-       !.faults = {<<"vanish", 11>>}]
+\* The same for two named founders.
+CreatedWithNames ==
+    LET machine(n) == [WithName("production", n, {11, 12}, EmptyDisk) EXCEPT !.founders = {1, 2}]
+    IN [Created EXCEPT !.machines = [n \in {11, 12} |-> machine(n)]]
 
-\* Nodes 2 and 3 have joined node 1, whose Peers list only itself. It loses its disk.
-LoneFounder ==
-    LET peers(n) == PeersAt(IF n = 11 THEN {11} ELSE All)
-        machine(n) == [Numbered("production", n, peers(n), Grown(NumberedDisk(n, All, 2))) EXCEPT !.dynamic = TRUE]
-    IN [Story([n \in All |-> machine(n)]) EXCEPT !.faults = {<<"lose", 11>>}]
+\* Node 1 has the only copy, and exits for good. The other two need no command.
+Unmounted(creates) ==
+    LET machine(n) == [Stopped(IF n = 11 THEN Member(n) ELSE Empty(n)) EXCEPT !.creates = creates]
+    IN [Story([n \in All |-> machine(n)]) EXCEPT !.faults = {<<"vanish", 11>>}]
+
+\* Node 1 has run alone. Its Peers now list two new nodes, and an operator runs an init.
+Extended(creates) ==
+    LET machine(n) == IF n = 11 THEN [Member(n) EXCEPT !.disk = NumberedDisk(n, {n})] ELSE Empty(n)
+    IN [Story([n \in All |-> [machine(n) EXCEPT !.dynamic = TRUE, !.creates = creates]]) EXCEPT !.init = 12, !.delays = 1]
 
 MCStories ==
-    [refused |-> Refused,
-     extended |-> [Extended EXCEPT !.faults = {<<"vanish", 11>>}],
-     extendedAtOnce |-> ExtendedAtOnce,
-     \* The clocks are wrong, but do not jump. See README.md.
-     extendedWithWrongClocks |-> [Extended EXCEPT !.clocks = {Older}],
-     loneFounder |-> LoneFounder]
-
-\* A member calls the lone founder while it listens. MCFree does not assume that.
-MCAssumed(n, R) == stage[n] = "Founding" => R # {}
+    [created |-> Created,
+     createdWithNames |-> CreatedWithNames,
+     unmounted |-> Unmounted("by itself"),
+     unmountedAtOnce |-> Unmounted("at once"),
+     extended |-> Extended("by command"),
+     extendedAtOnce |-> Extended("at once")]
 =============================================================================

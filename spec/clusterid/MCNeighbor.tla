@@ -1,6 +1,5 @@
 ----------------------------- MODULE MCNeighbor -----------------------------
 \* Two deployments have the default name, and get each other's former addresses.
-\* Each survey takes the other cluster for older or for younger.
 EXTENDS ClusterID
 
 Production == {11, 12, 13}
@@ -18,19 +17,18 @@ Both(running, Make(_, _, _)) ==
 
 WithoutNames(running, At(_)) ==
     LET machine(owner, S, n) ==
-            [Numbered(owner, n, [PeersAt(S) EXCEPT ![Digit(n)] = At(n)], NumberedDisk(n, S, n \div 10 + 1))
+            [Numbered(owner, n, [PeersAt(S) EXCEPT ![Digit(n)] = At(n)], NumberedDisk(n, S))
                 EXCEPT !.address = At(n)]
     IN Both(running, machine)
 
 \* Clusters that have moved to names keep equal node IDs.
-WithNames(running, Disk(_, _, _)) ==
+WithNames(running, Disk(_, _)) ==
     LET machine(owner, S, n) ==
-            [WithName(owner, n, S, Disk(n, S, n \div 10 + 1))
-                EXCEPT !.address = Moved(n), !.peers = StoredBy(Disk(n, S, 2))]
+            [WithName(owner, n, S, Disk(n, S))
+                EXCEPT !.address = Moved(n), !.peers = StoredBy(Disk(n, S))]
     IN Both(running, machine)
 
-Neighbors(machines) ==
-    [Story(machines) EXCEPT !.clocks = AnyClock, !.faults = {<<"crash", n>> : n \in {11, 23}}]
+Neighbors(machines) == [Story(machines) EXCEPT !.faults = {<<"crash", n>> : n \in {11, 23}}]
 
 \* Each cluster has a quorum, and none to spare.
 Bare == {11, 12, 22, 23}
@@ -46,32 +44,40 @@ Fresh(machines) == [machines EXCEPT ![23].disk = EmptyDisk, ![23].running = FALS
 
 \* Production is a single node, at the former address of staging's first.
 Lone(machines) ==
-    (11 :> [Numbered("production", 11, <<21>>, NumberedDisk(11, {11}, 2))
+    (11 :> [Numbered("production", 11, <<21>>, NumberedDisk(11, {11}))
                EXCEPT !.address = 21, !.dynamic = TRUE]) @@ machines
 
-\* The same, but it is founded now, while the first node of staging runs elsewhere.
-FreshLone ==
-    LET staging == WithoutNames({21, 22, 23}, LAMBDA n : IF n = 21 THEN 24 ELSE n)
-        fresh == [Numbered("production", 11, <<21>>, NumberedDisk(11, {11}, Now)) EXCEPT !.address = 21]
-    IN [n \in {11, 21, 22, 23} |-> [(IF n = 11 THEN fresh ELSE staging[n]) EXCEPT !.dynamic = TRUE]]
+\* The third node of production is gone, and a detached copy of it has its address.
+Copy ==
+    LET original == NumberedDisk(13, Production)
+        copy == Agreed([original EXCEPT
+                   !.cluster = [@ EXCEPT !.origin = Detached, !.nodes = {3}, !.directories = 3 :> DirectoryAt(23, 0)],
+                   !.log.voters = {3}, !.home = @ + 5, !.data = {original.home + 5}])
+    IN (23 :> [Numbered("staging", 13, 3 :> 13, copy) EXCEPT !.dynamic = TRUE]) @@ WithoutNames({11, 12}, Moved)
 
-\* Both have one founder with the same name. That of production is founded now, at the
-\* address of that of staging, which is down for good.
-FreshLoneWithNames ==
-    LET grown(n) == Grown(NamedDisk(n, Staging, 2))
-        member(n) == [WithName("staging", n, {22, 23}, grown(n)) EXCEPT !.peers = StoredBy(grown(n))]
-        fresh == [WithName("production", 11, {21}, NamedDisk(11, {11}, Now)) EXCEPT !.address = 21]
-    IN [n \in {11, 22, 23} |-> [(IF n = 11 THEN fresh ELSE member(n)) EXCEPT !.founders = {1}]]
+\* Two clusters of one deployment have the same seeds, which lead to both.
+SameSeeds(A, B, Disk(_, _)) ==
+    LET machine(n) == WithName("production", n, A \cup B, Disk(n, IF n \in A THEN A ELSE B))
+    IN [Story([n \in A \cup B |-> [machine(n) EXCEPT !.founders = {1}]]) EXCEPT !.delays = 1]
+
+Twins(n, S) == RestoredDisk(n, S, NamedDisk(31, {31}), Restored)
+
+\* Both clusters are older than IDs, and their disks have changed in some way since.
+Older(machines, Change(_)) == [n \in DOMAIN machines |-> [machines[n] EXCEPT !.disk = Change(@)]]
 
 MCStories ==
     [reused |-> Neighbors(WithoutNames(Bare, Moved)),
+     reusedWithoutIDs |-> Neighbors(Older(WithoutNames(Bare, Moved), WithoutID)),
      swapped |-> Neighbors(WithoutNames(Bare, Swapped)),
-     unmet |-> Neighbors(Unmet(WithoutNames(Bare, Moved))),
+     swappedWithoutIDs |-> Neighbors(Older(WithoutNames(Bare, Swapped), WithoutID)),
+     unmet |-> Neighbors(Older(Unmet(WithoutNames(Bare, Moved)), WithoutID)),
+     unmetWithIDs |-> Neighbors(Older(Unmet(WithoutNames(Bare, Moved)), Agreed)),
      fresh |-> Neighbors(Fresh(WithoutNames(Bare, Moved))),
      lone |-> Neighbors(Lone(WithoutNames({22, 23}, Moved))),
-     freshLone |-> Neighbors(FreshLone),
-     freshLoneWithNames |-> Neighbors(FreshLoneWithNames),
+     copy |-> Neighbors(Copy),
      named |-> Neighbors(WithNames(Bare, NamedDisk)),
-     equalIDs |-> Neighbors(WithNames(Bare, NumberedDisk)),
-     unmetWithNames |-> Neighbors(Unmet(WithNames(Bare, NumberedDisk)))]
+     equalIDs |-> Neighbors(Older(WithNames(Bare, NumberedDisk), WithoutID)),
+     unmetWithNames |-> Neighbors(Older(Unmet(WithNames(Bare, NumberedDisk)), WithoutID)),
+     sameSeeds |-> SameSeeds({11}, {22}, NamedDisk),
+     twins |-> SameSeeds({11}, {22, 23}, Twins)]
 =============================================================================

@@ -12,64 +12,64 @@ EXTENDS Rules
 Digit(n) == n % 10
 DirectoryAt(n, serial) == 10 * n + serial
 
-\* The clusters of a story were founded at the times 2 to 8.
-Now == 9
-
-\* With a wrong clock, a survey takes the other clusters for older or for younger.
-Older == 1
-Younger == 10
-AnyClock == {Older, Younger}
-
 NoLog == [index |-> 0, voters |-> {}]
 
-\* home and data are history: the cluster to which the disk really belongs, or 0,
-\* and the acknowledged writes that it holds. The rules never see them.
+\* home, follows and data are history, which the rules never see: the cluster to
+\* which the disk really belongs or 0, the one that an operator has replaced by it
+\* or 0, and the acknowledged writes that the disk holds.
 \* outside describes a group that acknowledges writes without the log: "none",
 \* "deliverable", "delivered", or "unknown" if its service cannot hand it over.
 EmptyDisk ==
-    [id |-> 0, cluster |-> NoCluster, log |-> NoLog, founded |-> Now, created |-> Now,
-     met |-> NoCluster, untried |-> FALSE, removed |-> FALSE, outdated |-> FALSE,
-     copyOf |-> 0, rejectedBy |-> {}, yieldedTo |-> {}, home |-> 0, data |-> {},
-     moved |-> FALSE, wiped |-> FALSE, outside |-> "none"]
+    [id |-> 0, cluster |-> NoCluster, log |-> NoLog, met |-> NoCluster, untried |-> FALSE,
+     removed |-> FALSE, outdated |-> FALSE, copyOf |-> 0, rejectedBy |-> {}, displaced |-> FALSE,
+     moved |-> FALSE, outside |-> "none", home |-> 0, follows |-> 0, data |-> {}]
 
 \* The write that such a group acknowledges.
 OutsideWrite == 2
 
-\* The first disk of machine n, in a cluster that the machines S have founded at
-\* some time. ID(m) is the node ID of a machine.
-DiskOf(n, S, time, ID(_)) ==
+\* The first disk of machine n, in a cluster that an init has created on the
+\* machines S. ID(m) is the node ID of a machine.
+DiskOf(n, S, ID(_)) ==
     LET ids == {ID(m) : m \in S}
-        directory(id) == DirectoryAt(CHOOSE m \in S : ID(m) = id, 0)
+        directories == [id \in ids |-> DirectoryAt(CHOOSE m \in S : ID(m) = id, 0)]
     IN [EmptyDisk EXCEPT
           !.id = ID(n),
-          !.cluster = [origin |-> Founded, nodes |-> ids, directories |-> [id \in ids |-> directory(id)]],
+          !.cluster = [id |-> ForInit(directories), origin |-> Founded, nodes |-> ids, directories |-> directories],
           !.log = [index |-> 1, voters |-> ids],
-          !.founded = time,
-          !.created = time,
           !.home = DirectoryAt(Min(S), 0),
           !.data = {DirectoryAt(Min(S), 0)}]
 
-NumberedDisk(n, S, time) == DiskOf(n, S, time, Digit)
-NamedDisk(n, S, time) == DiskOf(n, S, time, LAMBDA m : DirectoryAt(m, 0))
+NumberedDisk(n, S) == DiskOf(n, S, Digit)
+NamedDisk(n, S) == DiskOf(n, S, LAMBDA m : DirectoryAt(m, 0))
 
 \* The same, if the first machine has started alone, and the others have joined it.
-Grown(disk) == [disk EXCEPT !.cluster.nodes = {Min(@)}, !.log.index = Cardinality(disk.log.voters)]
+Grown(disk) ==
+    LET first == Min(disk.cluster.nodes) IN
+    [disk EXCEPT
+       !.cluster.nodes = {first},
+       !.cluster.id.texts = [id \in {first} |-> @[id]],
+       !.log.index = Cardinality(disk.log.voters)]
 
-\* A restore and a recovery start a cluster of node 1 alone.
-RestoredDisk(n, S, time, origin) ==
+\* The same, if the cluster began with data: before its members agree on an ID, and after.
+WithoutID(disk) == [disk EXCEPT !.cluster.id = NoID]
+Agreed(disk) == [disk EXCEPT !.cluster.id = ForData(disk.cluster.directories)]
+
+\* A restore and a recovery start a cluster of node 1 alone, with the data of the disk old.
+RestoredDisk(n, S, old, Origin(_)) ==
     LET id(m) == IF m = Min(S) THEN 1 ELSE DirectoryAt(m, 0)
-        disk == Grown(DiskOf(n, S, time, id))
-    IN [disk EXCEPT !.cluster.origin = origin, !.home = @ + 5, !.data = {disk.home + 5}]
+        disk == Agreed(Grown(DiskOf(n, S, id)))
+    IN [disk EXCEPT !.cluster.origin = Origin(old.cluster.id), !.home = @ + 5, !.follows = old.home, !.data = {disk.home + 5}]
 
 \* The same disk before its first start.
-Untried(disk) == [disk EXCEPT !.untried = TRUE, !.log.index = 0, !.home = 0, !.data = {}]
+Untried(disk) == [WithoutID(disk) EXCEPT !.untried = TRUE, !.log.index = 0, !.home = 0, !.data = {}]
 
 \* owner is history: the deployment for which the machine was configured. peers
 \* maps node IDs to addresses. They are configured without a name, and else stored.
-\* dns has the addresses for which the seeds stand, and lookups the wrong answers.
+\* dns has the addresses for which the seeds stand. An empty node creates a cluster
+\* "by command", "by itself" as with etcd's flags, or "at once" without its members.
 Numbered(owner, n, peers, disk) ==
     [owner |-> owner, address |-> n, named |-> FALSE, dynamic |-> FALSE, peers |-> peers,
-     seeds |-> {}, dns |-> {}, lookups |-> {}, founders |-> {}, disk |-> disk,
+     seeds |-> {}, dns |-> {}, founders |-> {}, creates |-> "by command", disk |-> disk,
      running |-> disk.home # 0, genuine |-> TRUE]
 
 WithName(owner, n, dns, disk) ==
@@ -85,9 +85,9 @@ StoredBy(disk) == [id \in DOMAIN disk.cluster.directories |-> disk.cluster.direc
 Stopped(machine) == [machine EXCEPT !.running = FALSE]
 
 \* A story has machines, and faults such as <<"crash", 12>>, each of which happens
-\* at most once. delays is how many old reports may be in flight at a time, and
-\* clocks has the errors of clocks. If it is calm from the start, every survey is complete.
-Story(machines) == [machines |-> machines, faults |-> {}, delays |-> 0, clocks |-> {}, calm |-> FALSE]
+\* at most once. delays is how many old reports may be in flight at a time. init is
+\* the machine at which an operator runs one init at any time, or 0.
+Story(machines) == [machines |-> machines, faults |-> {}, delays |-> 0, init |-> 0]
 
 \* AnyFaults(k) lets the environment choose k faults: any kind, at any node and time.
 AnyFaults(k) == {<<"any", i>> : i \in 1 .. k}

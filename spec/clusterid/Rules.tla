@@ -6,12 +6,20 @@
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets
 
-\* The origins of a cluster.
-Founded == 0
-Restored == 1
-Recovered == 2
+\* An ID is a hash of texts, which are directory IDs here.
+NoID == [kind |-> "none", texts |-> <<>>]
+ForInit(texts) == [kind |-> "init", texts |-> texts]
+ForData(texts) == [kind |-> "data", texts |-> texts]
+IsFromInit(id) == id.kind = "init"
+Differ(a, b) == a # b /\ ((a # NoID /\ b # NoID) \/ IsFromInit(a) \/ IsFromInit(b))
 
-NoCluster == [origin |-> Founded, nodes |-> {}, directories |-> <<>>]
+\* An origin has the ID of the cluster from which the data comes, if that had one.
+Founded == [kind |-> "founded", after |-> NoID]
+Restored(id) == [kind |-> "restored", after |-> id]
+Recovered(id) == [kind |-> "recovered", after |-> id]
+Detached == [kind |-> "detached", after |-> NoID]
+
+NoCluster == [id |-> NoID, origin |-> Founded, nodes |-> {}, directories |-> <<>>]
 
 Min(S) == CHOOSE x \in S : \A y \in S : x <= y
 IsMajority(all, some) == 2 * Cardinality(all \cap some) > Cardinality(all)
@@ -24,27 +32,24 @@ Knows(c, id) == id \in DOMAIN c.directories
 Directory(c, id) == IF Knows(c, id) THEN c.directories[id] ELSE 0
 
 Equal(a, b) ==
-    /\ a.origin = b.origin
-    /\ a.nodes = b.nodes
-    /\ LET both == {id \in a.nodes : Knows(a, id) /\ Knows(b, id)}
-       IN both = {} \/ \E id \in both : a.directories[id] = b.directories[id]
+    LET bothHaveIDs == a.id # NoID /\ b.id # NoID
+        both == {id \in a.nodes : Knows(a, id) /\ Knows(b, id)}
+    IN IF bothHaveIDs /\ (a.id = b.id \/ IsFromInit(a.id) \/ IsFromInit(b.id)) THEN a.id = b.id
+       ELSE /\ a.origin = b.origin
+            /\ a.nodes = b.nodes
+            /\ IF both = {} THEN ~bothHaveIDs ELSE \E id \in both : a.directories[id] = b.directories[id]
 
 Rivals(a, b) == Exists(a) /\ Exists(b) /\ ~Equal(a, b)
 Twin(a, b) == a.origin # Founded /\ a.origin = b.origin /\ Rivals(a, b)
 Established(c) == c.origin # Founded \/ IsMajority(c.nodes, DOMAIN c.directories)
 
-\* The order of Cluster.key.
-KeyBefore(a, b) ==
-    IF a.origin # b.origin THEN a.origin < b.origin
-    ELSE IF a.nodes # b.nodes THEN Min((a.nodes \ b.nodes) \cup (b.nodes \ a.nodes)) \in a.nodes
-    ELSE Directory(a, Min(a.nodes)) < Directory(b, Min(b.nodes))
-
-SharesSeed(a, b) == a.seeds = {} \/ b.seeds = {} \/ a.seeds \cap b.seeds # {}
+SharesSeed(a, b) == a.seeds \cap b.seeds # {}
 IsRelated(r, member) == SharesSeed(r, member) \/ r.id \in member.cluster.nodes
+IsFounder(r) == r.name \in r.founders
 DirectoryOf(r) == Directory(r.cluster, r.id)
 KnewOtherDirectory(r, of) == Knows(r.cluster, of.id) /\ r.cluster.directories[of.id] # DirectoryOf(of)
 RestoredAlone(r) == r.cluster.origin # Founded /\ r.cluster.nodes = {r.id}
-Recoveries(r) == IF r.cluster.origin = Recovered THEN 1 ELSE 0
+Recoveries(r) == IF r.cluster.origin.kind \in {"recovered", "detached"} THEN 1 ELSE 0
 
 IDs(R) == {r.id : r \in R}
 Places(R) == {[id |-> r.id, address |-> r.address] : r \in R}
@@ -55,10 +60,45 @@ First(R) == CHOOSE r \in R : \A s \in R : r.id < s.id \/ (r.id = s.id /\ r.addre
 
 \* A decision. Only a stop has a reason.
 Do(action) ==
-    [action |-> action, reason |-> "", peers |-> {}, notify |-> {}, met |-> NoCluster,
-     proposal |-> {}, outdated |-> FALSE, copyOf |-> 0, rejectedBy |-> {}, yieldedTo |-> {},
-     wiped |-> FALSE]
+    [action |-> action, reason |-> "", peers |-> {}, proposal |-> NoID, met |-> NoCluster,
+     outdated |-> FALSE, copyOf |-> 0, rejectedBy |-> {}, displacedBy |-> {}]
 Stop(reason) == [Do("Stop") EXCEPT !.reason = reason]
+
+-----------------------------------------------------------------------------
+\* empty.go: a host with a node ID and no data
+
+\* All initial members have answered that they are empty.
+Create(f, cluster) ==
+    IF f.selfCreates \/ f.accepted = cluster.id THEN [Do("Found") EXCEPT !.met = cluster]
+    ELSE [Do("Wait") EXCEPT !.proposal = cluster.id]
+
+MeetCluster(f, withData) ==
+    LET awaiting == {r \in withData : Directory(r.cluster, f.self.id) = DirectoryOf(f.self)}
+    IN IF awaiting = {} \/ First(awaiting).cluster.nodes # f.self.cluster.nodes THEN Do("Wait")
+       ELSE [Do("Join") EXCEPT !.met = First(awaiting).cluster, !.peers = Places(awaiting)]
+
+AwaitCluster(f, R) ==
+    LET withData == {r \in R : ~r.empty}
+        nodes == f.self.cluster.nodes
+        answers(id) == IF id = f.self.id THEN {f.self} ELSE {r \in R : r.id = id /\ r.sought}
+        texts == [id \in nodes |-> DirectoryOf(First(answers(id)))]
+    IN IF withData # {} THEN MeetCluster(f, withData)
+       ELSE IF \E id \in nodes : answers(id) = {} \/ First(answers(id)).cluster.nodes # nodes THEN Do("Wait")
+       ELSE Create(f, [NoCluster EXCEPT !.id = ForInit(texts), !.nodes = nodes, !.directories = texts])
+
+FoundedApart(f, r) ==
+    LET own == f.self.cluster IN
+    IF IsFromInit(own.id) \/ IsFromInit(r.cluster.id) THEN r.cluster.id # own.id
+    ELSE IF Differ(r.cluster.id, own.id) THEN ~Equal(r.cluster, own)
+    ELSE \/ r.cluster.origin # own.origin
+         \/ Twin(r.cluster, own)
+         \/ IF f.dynamic THEN r.cluster.nodes # own.nodes ELSE f.self.id \notin r.cluster.nodes
+
+StartAtOnce(f, R) ==
+    LET withData == {r \in R : ~r.empty}
+    IN IF \E r \in withData : Knows(r.cluster, f.self.id) THEN Stop("used ID")
+       ELSE IF \E r \in withData : Established(r.cluster) /\ FoundedApart(f, r) THEN Stop("created apart")
+       ELSE Do("Found")
 
 -----------------------------------------------------------------------------
 \* enter.go: a named node before its host opens
@@ -72,10 +112,15 @@ Defects(f, R) ==
                     /\ IF RestoredAlone(f.self) THEN Twin(r.cluster, f.self.cluster)
                        ELSE r.listed /\ SharesSeed(r, f.self)
 
+StartsBefore(a, b) == IF IsFounder(a) # IsFounder(b) THEN IsFounder(a) ELSE a.name < b.name
+
 StartRestored(f, R) ==
-    LET earlier == {r \in R : Twin(r.cluster, f.self.cluster) /\ (~r.untried \/ r.name < f.self.name)}
-        met == IF earlier = {} THEN f.self.met ELSE First(earlier).cluster
-    IN IF Exists(met) THEN [Do("Wait") EXCEPT !.met = met] ELSE Do("Serve")
+    LET blocks(r) ==
+            IF Twin(r.cluster, f.self.cluster) THEN ~r.untried \/ StartsBefore(r, f.self)
+            ELSE Rivals(r.cluster, f.self.cluster) /\ r.name \in f.self.founders /\ SharesSeed(r, f.self)
+    IN IF \E r \in R : blocks(r) THEN Do("Wait")
+       ELSE IF \E name \in f.self.founders : Named(f, R, name) = {} THEN Do("Wait")
+       ELSE Do("Serve")
 
 Candidates(f, R) ==
     LET all == {r \in R : Exists(r.cluster)}
@@ -85,23 +130,21 @@ Candidates(f, R) ==
 Found(f, R) ==
     LET all == R \cup {f.self}
         founders == {r \in all : r.name \in f.self.founders}
+        tickets == [id \in IDs(founders) |-> (CHOOSE r \in founders : r.id = id).ticket]
     IN IF Cardinality(Named(f, R, f.self.name)) > 1 THEN Do("Wait")
        ELSE IF f.self.id \in f.self.met.nodes THEN Do("Found")
        ELSE IF \/ \E r \in all : Exists(r.met)
-               \/ f.blind
-               \/ f.self.name \notin f.self.founders
+               \/ ~IsFounder(f.self)
                \/ \E name \in f.self.founders : Cardinality(Named(f, R, name)) # 1
                \/ \E r \in founders : r.founders # f.self.founders
             THEN Do("Wait")
-       ELSE IF \E r \in founders : r.proposal # IDs(founders)
-            THEN [Do("Wait") EXCEPT !.proposal = IDs(founders)]
-       ELSE [Do("Found") EXCEPT !.peers = Places(founders)]
+       ELSE Create(f, [NoCluster EXCEPT !.id = ForInit(tickets), !.nodes = IDs(founders)])
 
 EnoughSeedsLeadTo(f, R, members) ==
     LET seeded == Cardinality({r \in members : r.listed})
-        waiting == {r \in R : r.listed /\ ~Exists(r.cluster) /\ r.name \notin r.founders}
+        waiting == {r \in R : r.listed /\ ~Exists(r.cluster) /\ ~IsFounder(r)}
         joiners == Cardinality(waiting) + IF f.selfSeeded THEN 1 ELSE 0
-    IN IF f.self.name \in f.self.founders THEN 2 * seeded > f.seeds
+    IN IF IsFounder(f.self) THEN 2 * seeded > f.seeds
        ELSE seeded > 0 /\ 2 * seeded + joiners >= f.seeds
 
 Enroll(f, R) ==
@@ -131,7 +174,6 @@ Enter(f, R) ==
     ELSE IF f.removed THEN Do("Wait")
     ELSE IF Defects(f, R) THEN Do("SetAside")
     ELSE IF f.outdated THEN Do("Wait")
-    ELSE IF f.yieldedTo # {} /\ f.seeds = 0 THEN Do("Wait")
     ELSE IF f.self.untried /\ RestoredAlone(f.self) /\ Recoveries(f.self) = 0 THEN StartRestored(f, R)
     ELSE Do("Serve")
 
@@ -144,12 +186,34 @@ Arrive(f, R) ==
     ELSE Do("Wait")
 
 -----------------------------------------------------------------------------
-\* admit.go, rivals.go and wiped.go: a host
+\* others.go: the two cases in which a node with data stops for another cluster
 
-FoundedApart(f, r) ==
-    \/ r.cluster.origin # f.self.cluster.origin
-    \/ Twin(r.cluster, f.self.cluster)
-    \/ IF f.dynamic THEN r.cluster.nodes # f.self.cluster.nodes ELSE f.self.id \notin r.cluster.nodes
+MajorityOf(candidates, all) ==
+    LET convincing == {r \in candidates : IsMajority(r.voters, IDs(Of(all, r.cluster)))}
+    IN IF convincing = {} THEN {} ELSE Of(all, First(convincing).cluster)
+
+Succeeds(f, r) ==
+    LET own == f.self.cluster
+        descends == own.id # NoID /\ r.cluster.origin.after = own.id
+        wasMember == Knows(own, r.id) /\ ~KnewOtherDirectory(f.self, r)
+        hasGrown == Cardinality(r.voters) >= 2 /\ Cardinality(r.voters) >= Cardinality(r.founders)
+    IN IF r.cluster.origin # Detached /\ Recoveries(r) > Recoveries(f.self) THEN descends \/ wasMember
+       ELSE descends /\ hasGrown
+
+Successor(f, foreign) ==
+    LET running == {r \in foreign : r.listed /\ r.quorum}
+    IN MajorityOf({r \in running : Succeeds(f, r)}, running)
+
+\* The nodes which show that this one was their member until it lost its disk.
+FormerCluster(f, foreign) ==
+    LET own == f.self.cluster
+        alwaysAlone == own.origin = Founded /\ Cardinality(own.nodes) = 1 /\ Cardinality(DOMAIN own.directories) = 1
+        isSought(r) == r.voterHere \/ (r.expects /\ f.self.id \in r.voters)
+        witnesses == {r \in foreign : r.quorum /\ isSought(r) /\ KnewOtherDirectory(r, f.self)}
+    IN IF f.selfCreates /\ alwaysAlone THEN MajorityOf(witnesses, witnesses) ELSE {}
+
+-----------------------------------------------------------------------------
+\* admit.go: a host that has a cluster
 
 IsAlly(f, r) ==
     /\ r.id # f.self.id
@@ -162,157 +226,30 @@ IsForeign(f, r) ==
 
 IsMember(f, r) == r.sought /\ r.id \in f.members
 
-Remembers(f, r) == \E p \in f.yieldedTo : p.address = r.address
-
 Original(f, R) ==
     LET same == {r \in R : r.id = f.self.id /\ DirectoryOf(r) = DirectoryOf(f.self)}
-    IN IF f.stage = "Opening" /\ ~f.empty /\ same # {} THEN First(same).address ELSE f.copyOf
-
-MayHaveData(f, R) ==
-    /\ ~f.founding
-    /\ \/ ~f.empty /\ Established(f.self.cluster)
-       \/ \E r \in R : IsAlly(f, r) /\ Established(r.cluster)
-
-TookOver(later, earlier) ==
-    /\ later.cluster.origin = earlier.cluster.origin
-    /\ ~RestoredAlone(later)
-    /\ KnewOtherDirectory(earlier, later)
-    /\ ~KnewOtherDirectory(later, earlier)
-
-Extends(later, earlier) ==
-    /\ later.cluster.origin = Founded
-    /\ earlier.id \in later.cluster.nodes
-    /\ later.id \notin earlier.cluster.nodes
-
-Replaces(f, R, r) ==
-    \E witness \in {f.self} \cup {a \in R : IsAlly(f, a)} :
-        \/ Knows(witness.cluster, r.id) /\ witness.cluster.origin # r.cluster.origin
-        \/ KnewOtherDirectory(witness, r)
-
-Misdirected(f, R, r) ==
-    /\ ~IsMember(f, r)
-    /\ KnewOtherDirectory(r, f.self)
-    /\ \E other \in R : other.id = f.self.id /\ ~KnewOtherDirectory(r, other)
-
-LeadsTo(f, rival) ==
-    LET related == Cardinality({r \in rival : SharesSeed(f.self, r)})
-        wasMember(r) == Knows(f.self.cluster, r.id) /\ ~KnewOtherDirectory(f.self, r)
-    IN IF f.named
-       THEN (\E r \in rival : r.seeds = f.self.seeds) \/ (related > 1 /\ 2 * related > f.seeds)
-       ELSE \E r \in rival : r.expects \/ (wasMember(r) /\ Recoveries(r) > Recoveries(f.self))
-
-Precedes(f, R, r) ==
-    LET prevails == r.listed /\ r.quorum /\ ~r.withdrawn /\ LeadsTo(f, {r}) IN
-    /\ IF ~MayHaveData(f, R)
-       THEN /\ KnewOtherDirectory(r, f.self) \/ Established(r.cluster)
-            /\ \/ f.empty
-               \/ IsMember(f, r)
-               \/ r.expects /\ (r.sought => f.self.id \in r.voters) /\ r.id \notin f.members
-               \/ f.named /\ r.listed /\ SharesSeed(r, f.self)
-               \/ ~f.founding /\ Remembers(f, r)
-       ELSE IF TookOver(f.self, r) /\ r.founded <= f.created
-       THEN prevails \/ (IsMember(f, r) /\ r.expects)
-       ELSE r.stale /\ Cardinality(r.voters) = 1 /\ prevails /\ Extends(f.self, r) /\ r.founded <= f.self.founded
-    /\ ~Replaces(f, R, r)
-    /\ ~Misdirected(f, R, r)
+    IN IF f.stage = "Opening" /\ same # {} THEN First(same).address ELSE f.copyOf
 
 \* The members that reject the node's data directory.
 Rejecting(f, R, foreign) ==
     LET restored(r) == r.cluster.origin \notin {Founded, f.self.cluster.origin}
         now == {r \in foreign : /\ IsMember(f, r)
-                                /\ ~r.stale
                                 /\ f.presumed => r.expects
                                 /\ restored(r) \/ KnewOtherDirectory(r, f.self)}
     IN IF now = {} THEN {} ELSE Places(now) \cup {p \in f.rejectedBy : p.id \notin IDs(R)}
 
-StillYields(f, R) ==
-    /\ \E p \in f.yieldedTo : \A r \in R : r.address # p.address
-    /\ ~\E r \in R : Remembers(f, r) /\ ~IsAlly(f, r) /\ Established(r.cluster)
-    /\ ~\E r \in R : IsAlly(f, r) /\ ((r.quorum /\ ~r.withdrawn) \/ (f.empty /\ Established(r.cluster)))
-
-\* After the loss of a disk, any other member may have the data too.
-GiveWay(f, to) ==
-    LET usedID == f.empty /\ \E r \in to : Knows(r.cluster, f.self.id)
-        lostDisk == ~f.named /\ First(to).expects /\ TookOver(f.self, First(to))
-        others == IF lostDisk THEN f.members \ IDs(to \cup {f.self}) ELSE {}
-    IN [Stop(IF usedID THEN "used ID" ELSE "gives way") EXCEPT
-          !.yieldedTo = Places(to) \cup {[id |-> id, address |-> 0] : id \in others}]
-
-Supersedes(younger, older, founders) ==
-    /\ younger.cluster.origin \notin {Founded, older.cluster.origin}
-    /\ Cardinality(younger.voters) >= 2
-    /\ Cardinality(younger.voters) >= Cardinality(founders)
-
-LosesTo(f, r, rival) ==
-    LET older == r.founded <= f.self.founded IN
-    /\ LeadsTo(f, rival)
-    /\ ~TookOver(r, f.self)
-    /\ IF ~older /\ Supersedes(r, f.self, r.founders) THEN TRUE
-       ELSE IF older /\ Supersedes(f.self, r, r.founders) THEN FALSE
-       ELSE IF Recoveries(r) # Recoveries(f.self) THEN Recoveries(r) > Recoveries(f.self)
-       ELSE older
-
-FoundedAlone(f) ==
-    /\ f.dynamic
-    /\ f.self.cluster.origin = Founded
-    /\ f.self.cluster.nodes = {f.self.id}
-    /\ DOMAIN f.self.cluster.directories = {f.self.id}
-
-SawMemberSince(f, r) == r.lastSeen >= f.created
-
-MissesThisNode(f, R, r) ==
-    /\ r.lastSeen # 0
-    /\ ~SawMemberSince(f, r)
-    /\ IF r.name # 0 THEN r.predecessor # 0 /\ SharesSeed(r, f.self)
-       ELSE /\ f.self.id \in r.voters \/ r.predecessor # 0
-            /\ r.expects /\ KnewOtherDirectory(r, f.self) /\ ~Misdirected(f, R, r)
-
-\* The nodes which show that this one was their member until it lost its disk.
-FormerCluster(f, R, running) ==
-    LET witnesses == {r \in running : MissesThisNode(f, R, r)}
-        convincing == {r \in witnesses : /\ IsMajority(r.voters, IDs(Of(witnesses, r.cluster)))
-                                         /\ ~\E s \in Of(R, r.cluster) : SawMemberSince(f, s)}
-    IN IF FoundedAlone(f) /\ convincing # {} THEN Of(witnesses, First(convincing).cluster) ELSE {}
-
-GiveWayAsWiped(to) == [Stop("wiped") EXCEPT !.yieldedTo = Places(to), !.wiped = TRUE]
-
-\* The next step of a node whose cluster loses to that of winner.
-Yield(f, winner, rival, GiveUp(_)) ==
-    LET standing == {r \in rival : ~r.withdrawn}
-        stands == IsMajority(winner.voters, IDs(standing))
-    IN IF stands /\ (f.self.withdrawn \/ f.stage = "Opening") THEN GiveUp(standing)
-       ELSE IF stands \/ KeyBefore(winner.cluster, f.self.cluster) THEN Do("Withdraw")
-       ELSE Do("Serve")
-
-Contest(f, R, foreign) ==
-    LET running == {r \in foreign : r.quorum /\ ~r.stale}
-        former == FormerCluster(f, R, running)
-        listed == {r \in running : r.listed}
-        rival(r) == Of(listed, r.cluster)
-        winners == {r \in listed : IsMajority(r.voters, IDs(rival(r))) /\ LosesTo(f, r, rival(r))}
-        step(r) == Yield(f, r, rival(r), LAMBDA to : GiveWay(f, to))
-        firm == {r \in winners : step(r).action = "Stop"}
-        own == f.self.cluster
-    IN IF own.origin # Founded /\ ~IsMajority(own.nodes, DOMAIN own.directories) THEN Do("Serve")
-       ELSE IF former # {} THEN Yield(f, First(former), former, GiveWayAsWiped)
-       ELSE IF firm # {} THEN step(First(firm))
-       ELSE IF \E r \in winners : step(r).action = "Withdraw" THEN Do("Withdraw")
-       ELSE Do("Serve")
-
 Admit(f, R) ==
     LET original == Original(f, R)
         foreign == {r \in R : IsForeign(f, r)}
-        earlier == {r \in foreign : Precedes(f, R, r)}
+        successor == Successor(f, foreign)
+        former == FormerCluster(f, foreign)
         rejecting == Rejecting(f, R, foreign)
-        reported == {r \in foreign : r.name = 0 /\ (IsMember(f, r) \/ r.expects)}
-        outcome == Contest(f, R, foreign)
     IN IF original # 0 THEN [Stop("clone") EXCEPT !.copyOf = original]
-       ELSE IF f.wiped THEN Stop("wiped")
-       ELSE IF earlier # {} THEN GiveWay(f, earlier)
+       ELSE IF f.displaced THEN Stop("displaced")
+       ELSE IF successor # {} THEN [Stop("superseded") EXCEPT !.displacedBy = Places(successor)]
+       ELSE IF former # {} THEN [Stop("wiped") EXCEPT !.displacedBy = Places(former)]
        ELSE IF IsMajority(f.members, IDs(rejecting)) THEN [Stop("rejected") EXCEPT !.rejectedBy = rejecting]
-       ELSE IF StillYields(f, R) THEN Stop("still yields")
-       ELSE IF outcome.action = "Stop" THEN outcome
-       ELSE [outcome EXCEPT !.notify = Places({r \in reported : r.listed /\ ~LosesTo(f, r, {r})})]
+       ELSE Do("Serve")
 
 -----------------------------------------------------------------------------
 \* log.go: a named node that has read its log. Every entry is a membership here.
@@ -326,7 +263,8 @@ CheckLog(f, R) ==
 
 Decide(f, R) ==
     CASE f.stage = "Entering" -> Enter(f, R)
+      [] f.stage = "Waiting" -> AwaitCluster(f, R)
       [] f.stage = "Arriving" -> Arrive(f, R)
       [] f.stage = "Replicating" -> CheckLog(f, R)
-      [] OTHER -> Admit(f, R)
+      [] OTHER -> IF f.empty THEN StartAtOnce(f, R) ELSE Admit(f, R)
 =============================================================================

@@ -1,0 +1,4 @@
+--------------------------- MODULE MCThreeMembers ---------------------------
+\* With three initial members, a majority is less than all.
+EXTENDS Creation
+=============================================================================
