@@ -68,8 +68,11 @@ func TestEachUnusedFieldIsRefused(t *testing.T) {
 			if slices.Contains(used, field.Name) {
 				continue
 			}
+			if !field.IsExported() {
+				continue
+			}
 			t.Run(service+"/"+field.Name, func(t *testing.T) {
-				c := simulated(1, 1, disktest.New(1), transporttest.New(1))
+				c := simulated(1, 1, disktest.New(1), transporttest.NewLocal(1))
 				c.SegmentBytes = 0 // the detector would refuse it too
 				setField(t, reflect.ValueOf(&c).Elem().FieldByIndex(field.Index))
 
@@ -98,7 +101,7 @@ func TestUsedFieldsAndDefaultFlagsAreAccepted(t *testing.T) {
 				require.NoError(t, flags.Parse([]string{"-id=1", "-dir=data", "-listen=node1:1", "-peers=1=node1:1", "-cluster=shop"}))
 				c.Naming.Seeds = []string{}
 				c.Folder = disktest.New(1).Folder()
-				c.Network = transporttest.New(1).Host("node1")
+				c.Network = transporttest.NewLocal(1).Host("node1")
 				c.Logger = slog.New(slog.DiscardHandler)
 				if slices.Contains(used, "Application") {
 					c.Application = "stock"

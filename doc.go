@@ -6,6 +6,8 @@
 //
 // Each service starts from a [Config] in one call, and is a [Service]. Start one
 // node on each machine, with the same Peers and its own ID and data directory.
+// Then create their cluster once, with "tenet node init" or [Init]. Nodes on
+// loopback do that themselves.
 //
 //	I want                                      call                  documented in
 //	my own state machine, replicated            replicated.Start      replicated

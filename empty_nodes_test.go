@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet"
-	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/kv"
@@ -29,7 +28,7 @@ func withThreeStoreNodes(t *testing.T, test func(*testing.T, *storeNodes)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &storeNodes{
 			t:       t,
-			network: transporttest.New(1),
+			network: transporttest.NewLocal(1),
 			disks:   map[machine.NodeID]*disktest.Disk{},
 			running: map[machine.NodeID]*tenet.KV{},
 		}
@@ -67,12 +66,25 @@ func (s *storeNodes) stop(id machine.NodeID) {
 	delete(s.running, id)
 }
 
+func (s *storeNodes) requireWaiting(ids ...machine.NodeID) {
+	for _, id := range ids {
+		ctx, cancel := context.WithTimeout(background, 10*time.Second)
+		_, err := kv.In[int](s.running[id], "").Get(ctx, "a")
+		cancel()
+		require.ErrorIs(s.t, err, tenet.ErrNoCluster, "node %d", id)
+	}
+}
+
 // The replica count goes from 3 to 7, and each node derives Peers from it. So the
 // four new nodes are a majority of their list.
 func TestNewNodesWithALongerListOfPeersServeNoEmptyStore(t *testing.T) {
 	withThreeStoreNodes(t, func(t *testing.T, s *storeNodes) {
 		for id := machine.NodeID(4); id <= 7; id++ {
-			require.ErrorIs(t, s.start(id, 7), host.ErrTwoClusters)
+			require.NoError(t, s.start(id, 7))
+		}
+		s.requireWaiting(4, 5, 6, 7)
+		for id := machine.NodeID(4); id <= 7; id++ {
+			s.stop(id)
 		}
 		s.stop(3)
 		require.NoError(t, s.start(3, 7))
@@ -88,8 +100,9 @@ func TestTwoOfThreeNodesOnEmptyDisksServeNoEmptyStore(t *testing.T) {
 			s.stop(id)
 			delete(s.disks, id)
 		}
-		require.ErrorIs(t, s.start(2, 3), host.ErrRejected)
-		require.ErrorIs(t, s.start(3, 3), host.ErrRejected)
+		require.NoError(t, s.start(2, 3))
+		require.NoError(t, s.start(3, 3))
+		s.requireWaiting(2, 3)
 		require.NoError(t, s.running[1].Err())
 	})
 }

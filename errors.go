@@ -27,4 +27,6 @@ var (
 	// ErrNotFinal means that a value was refused because release 7 could not read it, and
 	// the cluster's upgrade is not final. See [replicated.Finalize].
 	ErrNotFinal = replicated.ErrNotFinal
+	// ErrNoCluster means that the node is empty, and has waited in vain for its cluster: see [Init].
+	ErrNoCluster = replicated.ErrNoCluster
 )

@@ -18,7 +18,7 @@ func ExampleStartKV_inMemory() {
 	ctx := context.Background()
 	store, err := tenet.StartKV(ctx, tenet.Config{
 		ID: 1, Peers: tenet.Peers{1: "test:1"},
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("test"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("test"),
 	})
 	if err != nil {
 		log.Panic(err)
@@ -39,7 +39,7 @@ func ExampleStartLocks_inMemory() {
 	ctx := context.Background()
 	locks, err := tenet.StartLocks(ctx, tenet.Config{
 		ID: 1, Peers: tenet.Peers{1: "test:1"},
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("test"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("test"),
 	}, lock.Config{})
 	if err != nil {
 		log.Panic(err)

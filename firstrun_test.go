@@ -29,7 +29,7 @@ type trial struct {
 }
 
 func newTrial(t *testing.T) *trial {
-	return &trial{t: t, network: transporttest.New(1), disks: [3]*disktest.Disk{disktest.New(1), disktest.New(2), disktest.New(3)}}
+	return &trial{t: t, network: transporttest.NewLocal(1), disks: [3]*disktest.Disk{disktest.New(1), disktest.New(2), disktest.New(3)}}
 }
 
 // config returns the configuration of the node with index i.

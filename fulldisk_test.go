@@ -29,7 +29,7 @@ import (
 type disks []*disktest.Disk
 
 func startOnDisks[S tenet.Service](t *testing.T, start func(tenet.Config) (S, error)) (nodes []S, all disks) {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	peers := tenet.Peers{1: "n1:1", 2: "n2:1", 3: "n3:1"}
 	for _, id := range peers.IDs() {
 		d := disktest.New(1)

@@ -27,7 +27,7 @@ func join[C any, S tenet.Service](t *testing.T, start func(context.Context, tene
 	test func(t *testing.T, first, second S, peers tenet.Peers),
 ) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		one, two := simulated(1, 1, disktest.New(1), network), simulated(2, 2, disktest.New(2), network)
 		two.Join = true
 		var defaults C

@@ -197,7 +197,7 @@ func (c *watchedCluster) addresses() []string { return []string{"n1:1", "n2:1", 
 func runWatched(t *testing.T, s watchedService, story func(*testing.T, *watchedCluster)) {
 	defer sched.PollLocks.Store(sched.PollLocks.Swap(true)) // Apply and Sync sleep with locks held
 	synctest.Test(t, func(t *testing.T) {
-		c := &watchedCluster{t: t, net: transporttest.New(1)}
+		c := &watchedCluster{t: t, net: transporttest.NewLocal(1)}
 		t.Cleanup(func() { time.Sleep(time.Minute) }) // last: a slow sync or Apply can outlast its node
 		for i := range 3 {
 			n, err := s.start(t.Context(), tenet.Config{

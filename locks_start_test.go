@@ -21,7 +21,7 @@ import (
 func TestLockServerWaitsOutTheLongestTTL(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const ttl = time.Minute
-		network, disk := transporttest.New(1), disktest.New(1)
+		network, disk := transporttest.NewLocal(1), disktest.New(1)
 		start := func(ctx context.Context) (*tenet.Locks, error) {
 			node := tenet.Config{ID: 1, Peers: tenet.Peers{1: "server:1"}, SegmentBytes: 1 << 16, Folder: disk.Folder(), Network: network.Host("server")}
 			return tenet.StartLocks(ctx, node, lock.Config{LongestTTL: ttl})
@@ -64,7 +64,7 @@ func TestAWrongIDIsReportedBeforeTheWait(t *testing.T) {
 
 func TestAKVClientOfALockServerIsToldSo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		node := tenet.Config{ID: 1, Peers: tenet.Peers{1: "server:1"}, Folder: disktest.New(1).Folder(), Network: network.Host("server")}
 		server, err := tenet.StartLocks(background, node, lock.Config{})
 		require.NoError(t, err)

@@ -71,10 +71,10 @@ var services = map[string]starter{
 	},
 	"register": func(c tenet.Config) (tenet.Service, func() error, error) {
 		s, err := tenet.StartRegister[int](background, c, register.Config{})
-		if err == nil {
-			if err = s.Join(background); errors.Is(err, register.ErrJoined) {
-				err = nil
-			}
+		if err == nil && len(c.Peers) == 1 {
+			err = joinRegister(s)
+		} else if err == nil {
+			go joinRegister(s) //nolint:errcheck // it waits for the other nodes, and the write fails without it
 		}
 		return s, func() error { return s.Update(background, func(n int) (int, error) { return n + 1, nil }) }, err
 	},
@@ -91,6 +91,13 @@ var services = map[string]starter{
 			return txn.Commit(background)
 		}, err
 	},
+}
+
+func joinRegister(r *register.Register[int]) error {
+	if err := r.Join(background); !errors.Is(err, register.ErrJoined) {
+		return err
+	}
+	return nil
 }
 
 type manager struct{}
@@ -118,7 +125,7 @@ type running struct {
 }
 
 func runOne(t *testing.T, start starter, disk *disktest.Disk) running {
-	s, write, err := start(simulated(1, 1, disk, transporttest.New(1)))
+	s, write, err := start(simulated(1, 1, disk, transporttest.NewLocal(1)))
 	require.NoError(t, err)
 	require.NoError(t, write())
 	require.NoError(t, s.Err())
@@ -142,7 +149,7 @@ func async(f func() error) <-chan error {
 
 func TestThreeNodesServe(t *testing.T) {
 	forEach(t, func(t *testing.T, _ string, start starter) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		var nodes []running
 		for id := range machine.NodeID(3) {
 			s, write, err := start(simulated(id+1, 3, disktest.New(1), network))
@@ -159,7 +166,7 @@ func TestThreeNodesServe(t *testing.T) {
 
 func TestTheLastNodeOfALockServiceStops(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, start := transporttest.New(1), services["locks"]
+		network, start := transporttest.NewLocal(1), services["locks"]
 		first, _, err := start(simulated(1, 2, disktest.New(1), network))
 		require.NoError(t, err)
 		last, acquire, err := start(simulated(2, 2, disktest.New(2), network))
@@ -201,7 +208,7 @@ func TestShutdownWaitsForRequestsInFlight(t *testing.T) {
 func TestShutdownWaitsForCallsOfSeveralRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := disktest.New(1)
-		s, err := tenet.StartEventual(background, simulated(1, 1, disk, transporttest.New(1)), eventual.Config{Sloppy: true})
+		s, err := tenet.StartEventual(background, simulated(1, 1, disk, transporttest.NewLocal(1)), eventual.Config{Sloppy: true})
 		require.NoError(t, err)
 		write := func() error { return s.Write(background, kv.Write{Key: "k", Blind: true}) }
 		require.NoError(t, write())
@@ -256,7 +263,7 @@ func TestDataDirectoryOfAnotherServiceIsRefused(t *testing.T) {
 			for other, start := range services {
 				// Application replaces the only name that a kv/cluster stores.
 				if other != name && (application == "" || name != "cluster" && other != "cluster") {
-					_, _, err := named(start)(simulated(1, 1, s.disk, transporttest.New(1)))
+					_, _, err := named(start)(simulated(1, 1, s.disk, transporttest.NewLocal(1)))
 					require.Error(t, err, "%s, named %q", other, application)
 				}
 			}
@@ -269,20 +276,20 @@ func TestAnotherGroupIDIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := runOne(t, services["counter"], disktest.New(1))
 		require.NoError(t, s.Shutdown(background))
-		_, err := tenet.StartCounter(background, simulated(1, 1, s.disk, transporttest.New(1)), counter.Config{ID: 1})
+		_, err := tenet.StartCounter(background, simulated(1, 1, s.disk, transporttest.NewLocal(1)), counter.Config{ID: 1})
 		require.ErrorContains(t, err, "group ID is 0 in the data directory, but 1")
 	})
 }
 
 func TestDetector(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := simulated(1, 2, disktest.New(1), transporttest.New(1))
+		c := simulated(1, 1, disktest.New(1), transporttest.NewLocal(1))
 		c.SegmentBytes = 0
 		d, err := tenet.StartDetector(background, c, detector.Config{})
 		require.NoError(t, err)
 		members, err := d.Members(background)
 		require.NoError(t, err)
-		require.Len(t, members, 2)
+		require.Len(t, members, 1)
 		require.NoError(t, d.Err())
 		ctx, cancel := context.WithTimeout(background, time.Second)
 		defer cancel()
@@ -307,7 +314,7 @@ func TestBackupOfAStoreCanBeRestored(t *testing.T) {
 		require.NoError(t, s.Service.(*tenet.KV).Node().Backup(background, &backup))
 		require.NoError(t, s.Shutdown(background))
 
-		c := simulated(1, 1, disktest.New(2), transporttest.New(1))
+		c := simulated(1, 1, disktest.New(2), transporttest.NewLocal(1))
 		require.NoError(t, replicated.Restore(c, &backup))
 		restored, err := tenet.StartKV(background, c)
 		require.NoError(t, err)

@@ -20,7 +20,7 @@ import (
 
 // startThreeLockNodes returns the node that leads the log, and the two others.
 func startThreeLockNodes(t *testing.T) (leader *tenet.Locks, others []*tenet.Locks) {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	peers := tenet.Peers{1: "n1:1", 2: "n2:1", 3: "n3:1"}
 	var nodes []*tenet.Locks
 	for _, id := range peers.IDs() {

@@ -109,7 +109,7 @@ func TestAValueIsEqualOrRefusedInEveryInterface(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		value, isRefused := drawAnyValue(r)
 		rapid.SyncTest(r, func(t *rapid.T) {
-			network := transporttest.New(1)
+			network := transporttest.NewLocal(1)
 			app := &valueKeeper{next: value}
 			node, err := replicated.Start(background, app, lone(network, "app", disktest.New(1)))
 			require.NoError(t, err)
@@ -163,7 +163,7 @@ func TestAValueIsEqualOrRefusedInEveryInterface(t *testing.T) {
 
 func TestAStoreAndARegisterWaitForTheFinalization(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		kvDisk, registerDisk := disktest.New(1), disktest.New(2)
 		start := func() (*tenet.KV, *register.Register[string]) {
 			store, err := tenet.StartKV(background, lone(network, "kv", kvDisk))

@@ -42,7 +42,7 @@ func threeConfigs(network *transporttest.Net) (configs []tenet.Config) {
 // checkVerify compares three replicas that got their state in different ways, and
 // then those of a restored cluster. use changes the state through a node.
 func checkVerify[S logService](t *testing.T, start func(tenet.Config) (S, error), use func(s S, round int)) {
-	configs := threeConfigs(transporttest.New(1))
+	configs := threeConfigs(transporttest.NewLocal(1))
 	nodes := make([]S, len(configs))
 	startNode := func(i int) {
 		var err error
@@ -75,7 +75,7 @@ func checkVerify[S logService](t *testing.T, start func(tenet.Config) (S, error)
 	for _, n := range nodes {
 		require.NoError(t, n.Shutdown(background))
 	}
-	configs = threeConfigs(transporttest.New(2))
+	configs = threeConfigs(transporttest.NewLocal(2))
 	for i := range nodes {
 		require.NoError(t, replicated.Restore(configs[i], bytes.NewReader(backup.Bytes())))
 		startNode(i)
@@ -149,7 +149,7 @@ func TestVerifyLocks(t *testing.T) {
 // Without long polls, a remote waiter learns of its turn only at its next poll.
 func TestALockServerServesLongPolls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		config := threeConfigs(network)[0]
 		config.Peers = tenet.Peers{1: "node1:1"}
 		server, err := tenet.StartLocks(background, config, lock.Config{})

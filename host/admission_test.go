@@ -13,8 +13,9 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/harness/corrupt"
-	"github.com/tenet-go/tenet/internal/metafile"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/selftest/register"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -26,10 +27,11 @@ type site struct {
 	configs map[machine.NodeID]host.Config
 	hosts   map[machine.NodeID]*host.Host
 	static  bool
+	shared  []host.Setting
 }
 
 func newSite(t *testing.T) *site {
-	return &site{T: t, network: transporttest.New(1), configs: map[machine.NodeID]host.Config{}, hosts: map[machine.NodeID]*host.Host{}}
+	return &site{T: t, network: transporttest.NewLocal(1), configs: map[machine.NodeID]host.Config{}, hosts: map[machine.NodeID]*host.Host{}}
 }
 
 func onSite(t *testing.T, f func(*site)) { synctest.Test(t, func(t *testing.T) { f(newSite(t)) }) }
@@ -41,6 +43,7 @@ func (s *site) empty(id, size machine.NodeID) host.Config {
 		c.Peers[n+1] = fmt.Sprintf("node%d:1", n+1)
 	}
 	c.Dynamic = !s.static
+	c.Shared = s.shared
 	return c
 }
 
@@ -94,93 +97,21 @@ func (s *site) tryGroup(id machine.NodeID) error {
 // settle lets more virtual time pass than any retry of a host takes.
 func settle() { time.Sleep(15 * time.Second) }
 
-func TestEmptyNodesDoNotFoundBesideACluster(t *testing.T) {
-	for _, static := range []bool{false, true} {
-		onSite(t, func(s *site) {
-			s.static = static
-			s.found(3, 1, 2)
-			s.stop(2)
-			require.ErrorIs(s, s.open(s.empty(4, 7)), host.ErrTwoClusters)
-			names, err := s.configs[4].Folder.Names()
-			require.NoError(s, err)
-			require.Empty(s, names)
-
-			s.found(3, 3)
-			require.True(s, s.hosts[3].Peers()[1].Connected, "a late initial member")
-			s.stop(1, 3)
-		})
-	}
-}
-
-func TestTheYoungerClusterGivesWay(t *testing.T) {
+func TestTwoClustersWithTheSamePeersOnlyReportEachOther(t *testing.T) {
 	onSite(t, func(s *site) {
 		s.found(3, 1, 2, 3)
 		s.stop(1, 2, 3)
-		s.found(7, 4, 5, 6, 7)
-		c := s.configs[1]
-		c.Peers = s.configs[4].Peers
-		require.NoError(s, s.open(c))
-		require.Contains(s, s.problems(1), "belong to another cluster")
-		settle()
-		require.Contains(s, s.problems(4), "belong to another cluster")
-		require.NoError(s, s.hosts[4].Err(), "the older cluster has no quorum")
-
-		s.restart(2)
-		s.stopped(host.ErrTwoClusters, 4, 5, 6, 7)
-		require.ErrorIs(s, s.open(s.configs[4]), host.ErrTwoClusters)
-		settle()
-		require.Empty(s, s.problems(1))
-		s.stop(1, 2)
-	})
-}
-
-func TestAMajorityOnEmptyDisksGivesWay(t *testing.T) {
-	onSite(t, func(s *site) {
+		first := s.configs[1]
 		s.found(3, 1, 2, 3)
-		s.stop(2, 3)
-		require.ErrorIs(s, s.open(s.empty(2, 3)), host.ErrRejected)
 		s.stop(1)
-		s.found(3, 2, 3)
-		s.restart(1)
-		s.stopped(host.ErrTwoClusters, 2, 3)
-		s.stop(1)
-	})
-}
-
-func TestALoneFounderGivesWayToOneCallerOnlyBeforeItServes(t *testing.T) {
-	onSite(t, func(s *site) {
-		s.found(1, 1)
-		require.NoError(s, s.open(dynamic(s.network, 2, 1)))
-		s.meet(2, 1)
-		s.stop(1)
-		require.ErrorIs(s, s.open(s.empty(1, 1)), host.ErrTwoClusters)
-		began := time.Now()
-		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters)
-		require.Zero(s, time.Since(began), "it remembers whom to ask")
-		s.stop(2)
-		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters, "their silence changes nothing")
-	})
-	// Once it serves, a caller without a quorum is only reported.
-	onSite(t, func(s *site) {
-		s.found(3, 1, 2, 3)
-		s.stop(1, 2, 3)
-		s.found(1, 1)
-		s.restart(2)
-		require.Contains(s, s.problems(1), "nodes [2] belong to another cluster")
+		s.network.Cut("node1", "node3") // so that no majority rejects it
+		require.NoError(s, s.open(first))
+		settle()
+		require.Contains(s, s.problems(1), "nodes [2] belong to another cluster with this name: the cluster ID is")
 		require.Contains(s, s.problems(2), "nodes [1] belong to another cluster")
-		s.stop(1, 2)
+		require.ErrorIs(s, s.hosts[1].Peers()[2].LastError, transport.OtherClusterID)
+		s.stop(1, 2, 3)
 	})
-}
-
-func TestOnlyAReachableLoneFounderWaits(t *testing.T) {
-	for address, want := range map[string]time.Duration{"node1:1": 300 * time.Millisecond, "127.0.0.1:1": 0, "node1:0": 0} {
-		onSite(t, func(s *site) {
-			c, began := s.empty(1, 1), time.Now()
-			c.Peers[1] = address
-			require.NoError(s, s.open(c))
-			require.Equal(s, want, time.Since(began), address)
-		})
-	}
 }
 
 func TestARecoveredNodeOutranksItsOldCluster(t *testing.T) {
@@ -190,7 +121,7 @@ func TestARecoveredNodeOutranksItsOldCluster(t *testing.T) {
 		require.NoError(s, host.Adopt(host.Config{ID: 1, Cluster: "test", Folder: s.configs[1].Folder, SegmentBytes: 1 << 16}))
 		s.restart(1)
 		s.stopped(host.ErrTwoClusters, 2, 3)
-		require.ErrorContains(s, s.open(s.configs[2]), "nodes [1] have the recovered one")
+		require.ErrorContains(s, s.open(s.configs[2]), "was stopped for another one before")
 		s.stop(1)
 	})
 }
@@ -291,37 +222,6 @@ func TestALoneFounderIgnoresCallersWhoseNodeRunsElsewhere(t *testing.T) {
 	})
 }
 
-func TestClustersOfUnknownAgeOnlyReportEachOther(t *testing.T) {
-	onSite(t, func(s *site) {
-		other := s.strangers()
-		s.found(1, 1)
-		s.upgrade(1)
-		other.upgrade(1, 2)
-		other.stop(1)
-		other.redirect("node1:1")
-		require.Contains(s, s.problems(1), "belong to another cluster")
-		other.redirect("other1:1")
-		require.Empty(s, s.problems(1))
-		s.stop(1)
-	})
-}
-
-// upgrade restarts nodes as after release d16ed477: with records, but no history.
-func (s *site) upgrade(ids ...machine.NodeID) {
-	for _, id := range ids[1:] {
-		require.NoError(s, s.tryGroup(id))
-	}
-	g, _ := startGroup(s.T, s.hosts[ids[0]], 1)
-	require.True(s, g.Request(1, register.Put{Value: 1}))
-	settle()
-	for _, id := range ids {
-		require.NotEmpty(s, s.hosts[id].Recorded())
-		s.stop(id)
-		require.NoError(s, metafile.Remove(s.configs[id].Folder, "NODE-HISTORY"))
-	}
-	s.restart(ids...)
-}
-
 func TestARestoreAtTheAddressesOfFormerMembersStopsNoNode(t *testing.T) {
 	onSite(t, func(s *site) {
 		s.found(3, 1, 2, 3)
@@ -334,22 +234,6 @@ func TestARestoreAtTheAddressesOfFormerMembersStopsNoNode(t *testing.T) {
 		}
 		s.restart(4)
 		s.stop(1, 2, 3, 4)
-	})
-}
-
-func TestMembersDialALoneFounderWhileItListens(t *testing.T) {
-	onSite(t, func(s *site) {
-		s.found(1, 1)
-		require.NoError(s, s.open(dynamic(s.network, 2, 1)))
-		g, _ := startGroup(s.T, s.hosts[2], 1)
-		g.SetPeers(map[machine.NodeID]string{1: ""})
-		settle()
-		s.stop(1)
-		for range 10 {
-			settle()
-			require.ErrorIs(s, s.open(s.empty(1, 1)), host.ErrTwoClusters)
-		}
-		s.stop(2)
 	})
 }
 
@@ -390,12 +274,14 @@ func TestACloneDoesNotStopTheOriginal(t *testing.T) {
 func TestANodeWithOtherSettingsRunsNoUnauditedGroup(t *testing.T) {
 	for want, mistake := range map[string]func(*host.Config){
 		`node 3 has "odd`: func(c *host.Config) { c.Settings = "odd" },
-		"another cluster": func(c *host.Config) { c.Cluster = "odd" },
+		"wrong at node 3": func(c *host.Config) { c.Shared = []host.Setting{{Name: "a", Value: "wrong", Changeable: true}} },
 	} {
 		onSite(t, func(s *site) {
-			s.found(3, 1, 2)
+			s.shared = []host.Setting{{Name: "a", Value: "right", Changeable: true}}
+			s.found(3, 1, 2, 3)
 			require.NoError(s, s.tryGroup(1))
-			c := s.empty(3, 3)
+			s.stop(3)
+			c := s.configs[3]
 			mistake(&c)
 			require.NoError(s, s.open(c))
 			settle()
@@ -411,16 +297,21 @@ func TestRefusalsCountWithoutAResponseToTheSurvey(t *testing.T) {
 	for byzantine, want := range map[bool]error{false: host.ErrRejected, true: nil} {
 		onSite(t, func(s *site) {
 			s.static = true
-			s.found(3, 1, 2, 3)
+			for id := range machine.NodeID(3) {
+				c := s.empty(id+1, 3)
+				c.Byzantine = true // so that it surveys no node, and its cluster has no ID
+				require.NoError(s, s.open(c))
+			}
+			settle()
 			s.stop(1, 2, 3)
 			for _, id := range []machine.NodeID{1, 2} {
 				c := s.configs[id]
-				c.Byzantine = true // so that it surveys no node
 				require.NoError(s, s.open(c))
 				s.hosts[id].Serve("host: survey", nil)
 			}
 			c := s.empty(3, 3)
 			c.Byzantine = byzantine
+			c.SetCreation(private.Key{}, creation.Rule{Mode: creation.AtOnce})
 			require.NoError(s, s.open(c))
 			settle()
 			require.Contains(s, s.problems(3), transport.NotAdmitted.Error())

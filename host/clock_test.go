@@ -38,7 +38,7 @@ func (n *noting) Step(in machine.Input, out *machine.Output) {
 // Machines that read a clock get the time with each input.
 func TestInputsComeWithTheTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h, err := host.Open(config(transporttest.New(1), disktest.New(1).Folder(), 1))
+		h, err := host.Open(config(transporttest.NewLocal(1), disktest.New(1).Folder(), 1))
 		require.NoError(t, err)
 		g, err := h.Recover(host.GroupConfig{ID: 1, Protocol: clocked{}, Codec: register.Codec{}})
 		require.NoError(t, err)

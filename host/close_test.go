@@ -30,7 +30,7 @@ func TestScenarioH38_CloseDoesNotWaitForWhatArrives(t *testing.T) {
 	} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel() // in real time, because goroutines wait for a mutex while the disk hangs
-			network, d := transporttest.New(1), disktest.New(2)
+			network, d := transporttest.NewLocal(1), disktest.New(2)
 			c := config(network, d.Folder(), 2)
 			c.StallTimeout = 10 * time.Millisecond
 			h, err := host.Open(c)

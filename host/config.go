@@ -21,6 +21,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/fileerr"
@@ -112,6 +113,8 @@ type Config struct {
 	// simulate both.
 	Folder  disk.Folder
 	Network transport.Network
+
+	creation creation.Rule // see SetCreation
 }
 
 const (

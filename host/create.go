@@ -10,7 +10,6 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/internal/admission"
 	"github.com/tenet-go/tenet/host/internal/founding"
-	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/repair"
 	"github.com/tenet-go/tenet/internal/fileerr"
@@ -33,10 +32,7 @@ func Create(c Config, origin string, fill func(*Host) error) error {
 	begin := func(h *Host) (identity.Identity, error) {
 		return founding.BeginRestore(h.rt, h.dir, c.node(), origin)
 	}
-	return build(c, begin, func(h *Host) error {
-		h.beginHistory()
-		return fill(h)
-	})
+	return build(c, begin, fill)
 }
 
 // build lets begin mark a directory as unfinished and fill write its log, and
@@ -74,12 +70,6 @@ func (h *Host) finishBuild() error {
 	return identity.Write(h.dir, h.identity)
 }
 
-// beginHistory dates a cluster that is restored or recovered. Close stores the history.
-func (h *Host) beginHistory() {
-	now := h.rt.Now()
-	h.history.Begin(now, history.NewDates(now, now), nil)
-}
-
 // Adopt moves the data directory of a stopped node to a new cluster, whose
 // members are given by c. Nodes of the old cluster stop with ErrTwoClusters if
 // they meet it while it has a quorum.
@@ -97,7 +87,6 @@ func Adopt(c Config) error {
 		return errors.Join(err, h.Close())
 	}
 	err = founding.MoveToNewCluster(h.rt, h.dir, c.node(), h.identity)
-	h.beginHistory()
 	return errors.Join(fileerr.Explain(err), h.Close())
 }
 
@@ -112,10 +101,7 @@ func Detach(_ private.Key, c Config, copyOf string, rewrite func(h *Host, dir di
 	begin := func(h *Host) (identity.Identity, error) {
 		return founding.BeginDetach(h.rt, h.dir, copyOf, c.Cluster)
 	}
-	err := build(c, begin, func(h *Host) error {
-		h.beginHistory()
-		return rewrite(h, h.dir)
-	})
+	err := build(c, begin, func(h *Host) error { return rewrite(h, h.dir) })
 	if errors.Is(err, founding.ErrDetached) {
 		return nil
 	}
@@ -138,12 +124,16 @@ func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 	c.Offline = true
 	var initial map[uint64][]machine.Record
 	begin := func(h *Host) (id identity.Identity, err error) {
-		id, initial, err = repair.Begin(h.dir, func(id identity.Identity) ([]machine.Record, error) {
+		id, initial, err = repair.Begin(h.rt, h.dir, func(id identity.Identity) ([]machine.Record, error) {
 			return records(exportIdentity(id))
 		})
 		return id, err
 	}
 	return build(c, begin, func(h *Host) error {
+		// The repair is the remedy for an old copy, so that verdict ends. The rest stays.
+		if h.history.Load() == nil && h.history.Read().OutdatedBy != 0 {
+			h.history.MarkOutdated(0)
+		}
 		if err := h.catalog.ResetNew(); err != nil {
 			return err
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -63,6 +64,7 @@ func TestOfflineMakesNoFolder(t *testing.T) {
 
 func TestAdoptWantsTheRightNode(t *testing.T) {
 	c := nodeOne(t.TempDir())
+	c.creation.Mode = creation.AtOnce
 	before := reopen(t, c)
 	other := c
 	other.ID = 3
@@ -78,13 +80,13 @@ func TestAdoptWantsTheRightNode(t *testing.T) {
 
 func TestHostsOfDifferentOriginsRefuseEachOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		c := nodeOne("")
 		c.Folder, c.Listen, c.Network = disktest.New(1).Folder(), ":1", network.Host("one")
 		require.NoError(t, Create(c, "A", func(*Host) error { return nil }))
 		two, err := Open(Config{
 			ID: 2, Cluster: "test", Folder: disktest.New(2).Folder(), Listen: ":1", Peers: map[machine.NodeID]string{1: "one:1"},
-			SegmentBytes: 1 << 16, Network: network.Host("two"),
+			SegmentBytes: 1 << 16, Network: network.Host("two"), creation: creation.Rule{Mode: creation.AtOnce},
 		})
 		require.NoError(t, err)
 		one := running(t, c)
@@ -92,6 +94,6 @@ func TestHostsOfDifferentOriginsRefuseEachOther(t *testing.T) {
 		require.ErrorIs(t, two.Peers()[1].LastError, transport.OtherOrigin)
 		require.False(t, two.Peers()[1].Connected)
 		require.NoError(t, one.Close())
-		require.ErrorIs(t, two.Close(), ErrTwoClusters)
+		require.NoError(t, two.Close())
 	})
 }

@@ -11,36 +11,30 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// serveDescription responds to a node that joins or surveys. One of another cluster may
-// send its own description in return.
+// serveDescription responds to a node that joins or surveys.
 func (h *Host) serveDescription(conn net.Conn) {
 	defer conn.Close()
 	h.describe().Send(h.rt, conn)
-	if theirs, err := survey.Receive(h.rt, conn); err == nil {
-		h.admission.Introduced(theirs)
-	}
 }
 
 // describe collects from the parts what other nodes need to know about this one.
 func (h *Host) describe() *survey.Description {
 	past := h.history.Read()
 	d := survey.Describe(h.config.node(), h.identity)
+	// This is read first. A node that is no longer empty has stored the following.
+	d.Empty = h.lobby.IsWaiting()
+	d.ClusterID = h.lobby.ClusterID()
+	d.Proposal = h.idAgreement.Proposal()
 	d.DirectoryIDs = h.allDirectoryIDs()
 	d.Addresses = h.addresses.All()
 	d.Overridden = h.addresses.Overridden()
 	d.Progress = past.Progress
 	d.Former = past.Former
-	d.Age = h.history.Age(h.rt.Now())
-	h.recordSightings()
-	d.Silences = h.history.Silences(h.rt.Now())
 	d.Connected = control.Connected(&h.network)
 	voters, quorum := h.quorum(d)
 	d.Voters = voters
-	d.Withdrawn = h.admission.Withdrawn()
-	// No node must give way to one that may stop at once, or has stopped: a host responds
-	// until it is closed.
-	standing := !d.Withdrawn && !h.admission.Founding() && h.Err() == nil
-	d.Quorum = quorum && standing
+	// No node must give way to one that has stopped: a host responds until it is closed.
+	d.Quorum = quorum && !d.Empty && h.Err() == nil
 	d.Members = h.currentMembers(d)
 	d.Upgrade = control.UpgradeDue
 	if h.IsFinal() {

@@ -33,6 +33,8 @@
 //     process were stopped, so that other nodes can take over.
 //   - The monotonic clock drives timers, and supplies the clock readings of a
 //     machine.Clocked protocol.
+//   - An empty node runs no machine until [Host.Init] has created its cluster. Only
+//     nodes on loopback create it themselves.
 //   - A node stops with [ErrTwoClusters] or [ErrRejected] if its peers show that
 //     it does not belong to their cluster. [docs/operate/failures.md] has the
 //     limits.

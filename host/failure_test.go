@@ -16,7 +16,7 @@ import (
 // errors.Is takes the ErrClosed of any service for that of the host.
 func TestAFailureByAClosedServiceIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h, g, _ := start(t, config(transporttest.New(1), disktest.New(1).Folder(), 1), 1)
+		h, g, _ := start(t, config(transporttest.NewLocal(1), disktest.New(1).Folder(), 1), 1)
 		failure := fmt.Errorf("commit: %w", outcome.Closed("replicated: closed"))
 		g.Fail(failure)
 		require.ErrorIs(t, h.Close(), failure)

@@ -146,8 +146,11 @@ func (h *Host) recoverStorage(c GroupConfig) (machine.Durable, error) {
 // Start runs the machine until the group or the host is closed. Call it once.
 // It returns the same errors as Host.Recover.
 //
-// Unless the machine is a machine.Auditor, the host stops with ErrRejected, now or
-// later, if its data directory is an old copy or a majority rejects its settings.
+// On an empty node, the machine gets its first input when the node has a cluster: see
+// [Host.Init]. Requests wait until then.
+//
+// The host stops with ErrRejected, now or later, if its data directory is an old copy.
+// Unless the machine is a machine.Auditor, it also does so if a majority rejects its settings.
 func (g *Group) Start(app Application) error {
 	h := g.host
 	if err := h.settings.Finalize(); err != nil {
@@ -167,9 +170,9 @@ func (g *Group) Start(app Application) error {
 func (g *Group) launch(app Application) error {
 	h := g.host
 	l := g.newLoop()
-	// An auditor, such as Raft, commits nothing alone, and checks for lost data itself.
-	if !l.Audited() && h.config.trustsPeers() {
-		if err := h.fitness.Enforce(); err != nil {
+	if h.config.trustsPeers() {
+		servesAlone := !l.Audited() // an auditor, such as Raft, commits nothing alone
+		if err := h.fitness.Enforce(servesAlone); err != nil {
 			return err
 		}
 	}
@@ -184,6 +187,10 @@ func (g *Group) launch(app Application) error {
 func (g *Group) newLoop() *loop.Loop {
 	h := g.host
 	source, _ := h.dir.(tap.Source)
+	var hasCluster <-chan struct{}
+	if h.lobby.IsWaiting() {
+		hasCluster = h.lobby.Left()
+	}
 	return loop.New(g.rt, loop.Config{
 		Node:         h.config.ID,
 		Group:        g.config.ID,
@@ -192,6 +199,7 @@ func (g *Group) newLoop() *loop.Loop {
 		Stretch:      g.stretch,
 		StallTimeout: h.config.StallTimeout,
 		Connected:    func(id machine.NodeID) bool { return h.Peer(id).Connected },
+		HasCluster:   hasCluster,
 		Handle:       g.loop,
 		Inbox:        g.inbox,
 		Blobs:        g.blobs,

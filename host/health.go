@@ -113,7 +113,7 @@ func (g *Group) unavailable() error {
 	case g.host.stalled():
 		return errors.New("the disk has stalled")
 	}
-	return nil
+	return g.host.lobby.Waiting()
 }
 
 func (g *Group) checkMachine(ctx context.Context, check func(machine.Machine) error) error {
@@ -136,6 +136,9 @@ const inboundGrace = 5 * time.Second
 
 // disconnected describes the group's peers with which a direction has no connection.
 func (g *Group) disconnected(stats map[machine.NodeID]transport.PeerStats) (problems []string) {
+	if g.host.lobby.IsWaiting() {
+		return nil // an empty node dials no peer
+	}
 	c := &g.host.config
 	own := g.host.members.Peers(&g.members)
 	for _, id := range nodeset.Sorted(stats) {

@@ -19,6 +19,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/lifecycle"
+	"github.com/tenet-go/tenet/host/internal/lobby"
 	"github.com/tenet-go/tenet/host/internal/members"
 	"github.com/tenet-go/tenet/host/internal/poll"
 	"github.com/tenet-go/tenet/host/internal/progress"
@@ -47,6 +48,8 @@ type Host struct {
 	// storedIdentity has the fields of the file that change while the host runs.
 	storedIdentity *identity.Stored
 	upgrade        *upgrade.State
+	lobby          *lobby.Lobby
+	idAgreement    *upgrade.IDAgreement
 
 	// The log, and the groups that have records in it.
 	log      *wal.Log
@@ -86,7 +89,11 @@ var ErrClosed = lifecycle.ErrClosed
 func (h *Host) Scheduler() *sched.Scheduler { return h.rt }
 
 // Identity returns the identity stored in the data directory.
-func (h *Host) Identity() Identity { return exportIdentity(h.identity) }
+func (h *Host) Identity() Identity {
+	id := exportIdentity(h.identity)
+	id.ClusterID = h.lobby.ClusterID()
+	return id
+}
 
 // Recorded returns the sorted IDs of the groups that have records in the log.
 func (h *Host) Recorded() []uint64 { return slices.DeleteFunc(h.log.Groups(), h.Destroyed) }

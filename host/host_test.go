@@ -12,6 +12,8 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/creation"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/selftest/register"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -37,11 +39,14 @@ func (a *told) Stepped(machine.Machine)     {}
 
 var peers = map[machine.NodeID]string{1: "node1:1", 2: "node2:1", 3: "node3:1"}
 
+// config describes a node that needs no init, so that a test can run it without its peers.
 func config(network *transporttest.Net, folder disk.Folder, id machine.NodeID) host.Config {
-	return host.Config{
+	c := host.Config{
 		ID: id, Cluster: "test", Listen: peers[id], Peers: peers, SegmentBytes: 1 << 20,
 		Folder: folder, Network: network.Host(fmt.Sprintf("node%d", id)),
 	}
+	c.SetCreation(private.Key{}, creation.Rule{Mode: creation.AtOnce})
+	return c
 }
 
 func start(t *testing.T, c host.Config, group uint64) (*host.Host, *host.Group, *told) {
@@ -66,7 +71,7 @@ func startGroup(t *testing.T, h *host.Host, group uint64) (*host.Group, *told) {
 // primary writes to two backups. Two such registers run side by side.
 func TestAnyMachine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		disks := map[machine.NodeID]*disktest.Disk{}
 		hosts := map[machine.NodeID]*host.Host{}
 		groups := map[machine.NodeID]*host.Group{}
@@ -109,7 +114,7 @@ func TestAnyMachine(t *testing.T) {
 // A backup answers the primary when it has the value on its disk, and not before.
 func TestScenarioH17_EffectsWaitForTheDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		disks := map[machine.NodeID]*disktest.Disk{}
 		groups := map[machine.NodeID]*host.Group{}
 		apps := map[machine.NodeID]*told{}
@@ -133,7 +138,7 @@ func TestScenarioH17_EffectsWaitForTheDisk(t *testing.T) {
 func TestScenarioH38_CloseDoesNotWaitForADiskThatHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := disktest.New(1)
-		h, g, _ := start(t, config(transporttest.New(1), d.Folder(), 1), 7)
+		h, g, _ := start(t, config(transporttest.NewLocal(1), d.Folder(), 1), 7)
 		time.Sleep(time.Second) // virtual: the next file of the log is prepared
 		hangs := d.Stall("log/*.wal")
 		require.True(t, g.Request(1, register.Put{Value: 1}))
@@ -151,7 +156,7 @@ func TestScenarioH38_CloseDoesNotWaitForADiskThatHangs(t *testing.T) {
 
 func TestFoldersOfOthersAreRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, d := transporttest.New(1), disktest.New(1)
+		network, d := transporttest.NewLocal(1), disktest.New(1)
 		first := config(network, d.Folder(), 1)
 		h, err := host.Open(first)
 		require.NoError(t, err)
@@ -182,7 +187,7 @@ func TestFoldersOfOthersAreRefused(t *testing.T) {
 // A node whose log is gone has forgotten what it promised.
 func TestScenarioH05_ANodeWithoutItsLogDoesNotStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, d := transporttest.New(1), disktest.New(1)
+		network, d := transporttest.NewLocal(1), disktest.New(1)
 		c := config(network, d.Folder(), 1)
 		h, err := host.Open(c)
 		require.NoError(t, err)

@@ -19,6 +19,10 @@ type Identity struct {
 	Cluster string           `json:"cluster"`
 	Node    machine.NodeID   `json:"node"`
 	Nodes   []machine.NodeID `json:"nodes"`
+	// ClusterID is random, and tells the cluster from all others. It is "" on an empty
+	// node. After an upgrade from release 7, a restore or a recovery, it is "" until all
+	// members have run at the same time.
+	ClusterID string `json:"cluster_id,omitempty"`
 	// Origin identifies the backup or recovery from which the cluster started,
 	// or is "" if it started empty. Nodes with different origins reject each
 	// other.
@@ -49,6 +53,7 @@ func exportIdentity(id identity.Identity) Identity {
 		Cluster:    id.Cluster,
 		Node:       id.Node,
 		Nodes:      id.Nodes,
+		ClusterID:  id.ClusterID,
 		Origin:     id.Origin,
 		Log:        id.Log,
 		Unfinished: id.Unfinished,
@@ -78,18 +83,17 @@ var ErrMetadata = metafile.ErrCorrupt
 var ErrNoResponse = founding.ErrNoResponse
 
 // ErrTwoClusters means that the node refuses to run, because its configuration
-// leads to another cluster with the same name that is older, or was recovered
-// from a loss.
+// leads to a cluster that was restored or recovered in the place of its own.
 var ErrTwoClusters = clusterid.ErrTwoClusters
 
 // ErrRejected means that the node refuses to run, because its peers reject its
-// settings, or its data directory as empty, foreign, a clone or an old copy.
+// settings, or its data directory as foreign, a clone or an old copy.
 var ErrRejected = clusterid.ErrRejected
 
 // ReadIdentity reads the identity of a data directory. It fails with
-// fs.ErrNotExist if there is none.
+// fs.ErrNotExist if there is none, or if the node has never had a cluster.
 func ReadIdentity(folder disk.Folder) (Identity, error) {
-	id, err := identity.Read(folder)
+	id, err := identity.ReadWithData(folder)
 	return exportIdentity(id), err
 }
 

@@ -1,7 +1,6 @@
 package host
 
 import (
-	"context"
 	"net"
 	"sync/atomic"
 	"time"
@@ -9,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/layout"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/hostapi"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
@@ -24,16 +24,14 @@ func (a internalAPI) DirectoryIDs() map[machine.NodeID]string { return a.host.al
 
 func (a internalAPI) UnlistedPeers() []machine.NodeID { return a.host.members.Unlisted() }
 
-func (a internalAPI) NeverJoined(ctx context.Context, absent, others []machine.NodeID) bool {
-	return a.host.config.surveyClient().NeverJoined(ctx, a.host.describe(), absent, others)
-}
-
-func (a internalAPI) CompareClusters(seeds hostapi.Seeds) error {
+func (a internalAPI) CompareClusters(rivals []clusterid.Report) error {
 	if !a.host.config.trustsPeers() {
 		return nil
 	}
-	return a.host.admission.CompareClusters(seeds)
+	return a.host.admission.CompareClusters(rivals)
 }
+
+func (a internalAPI) Waiting() error { return a.host.lobby.Waiting() }
 
 func (a internalAPI) GroupDir(group uint64) (disk.Folder, error) {
 	return a.host.dir.Sub(layout.BlobsDir(group))

@@ -11,12 +11,15 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/creation"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // dynamic describes a node with an empty disk, which joins if it knows others.
 func dynamic(network *transporttest.Net, id machine.NodeID, others ...machine.NodeID) host.Config {
 	c := config(network, disktest.New(1).Folder(), id)
+	c.SetCreation(private.Key{}, creation.Rule{})
 	c.Dynamic, c.Join, c.Settings, c.Peers = true, len(others) > 0, "usual", map[machine.NodeID]string{}
 	for _, n := range append(others, id) {
 		c.Peers[n] = fmt.Sprintf("node%d:1", n)
@@ -27,7 +30,7 @@ func dynamic(network *transporttest.Net, id machine.NodeID, others ...machine.No
 
 func TestJoin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		first, second := dynamic(network, 5), dynamic(network, 6, 5)
 		five, _, _ := start(t, first, 1)
 		six, group, _ := start(t, second, 1)

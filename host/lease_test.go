@@ -39,7 +39,7 @@ func (h *holder) Step(in machine.Input, out *machine.Output) {
 
 func TestLeaseIsShownBeforeEffectsLeave(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h, err := host.Open(dynamic(transporttest.New(1), 1))
+		h, err := host.Open(dynamic(transporttest.NewLocal(1), 1))
 		require.NoError(t, err)
 		defer func() { require.NoError(t, h.Close()) }()
 		g, err := h.Recover(host.GroupConfig{ID: 1, Protocol: leasing{}, Codec: register.Codec{}})

@@ -7,8 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/selftest/oldpeer"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -82,41 +80,29 @@ func TestAnEmptyNodeFoundsNoClusterBesideOldPeers(t *testing.T) {
 				s.stop(1, 2, 3)
 				s.restartAsOld(2)
 
-				err := s.open(s.empty(1, 3))
-				require.ErrorIs(s, err, transport.NoCommonVersion)
-				require.ErrorContains(s, err, upgradeRemedy)
+				s.found(3, 1, 3)
+				s.waits(upgradeRemedy, 1, 3)
 				s.stop(2)
-				require.ErrorContains(s, s.open(s.configs[1]), "they do not respond now", "during their upgrade")
+				s.waits("node 2 does not respond", 1, 3)
 				s.restart(2)
-				require.ErrorIs(s, s.open(s.configs[1]), host.ErrRejected, "it has lost its disk")
+				s.waits("has already used this node ID", 1, 3)
 			})
 		})
 	}
 }
 
-func TestALateFounderStartsBesideAnOldPeer(t *testing.T) {
-	onSite(t, func(s *site) {
-		s.found(5, 1, 2, 3, 4)
-		s.stop(4)
-		s.restartAsOld(4)
-		s.found(5, 5)
-		require.True(s, s.hosts[5].Peers()[1].Connected)
-		s.stop(1, 2, 3, 4, 5)
-	})
-}
-
-func TestAWipedLoneFounderStopsForAnOldMember(t *testing.T) {
+func TestAWipedLoneFounderWaitsForAnOldMember(t *testing.T) {
 	onSite(t, func(s *site) {
 		s.found(1, 1)
-		require.NoError(s, s.open(dynamic(s.network, 2, 1)))
+		require.NoError(s, s.open(likeEtcd(dynamic(s.network, 2, 1))))
 		s.stop(1, 2)
 		s.restartAsOld(2)
 		g, _ := startGroup(s.T, s.hosts[2], 1)
 		g.SetPeers(map[machine.NodeID]string{1: "node1:1", 2: "node2:1"})
 		settle()
 
-		require.ErrorContains(s, s.open(s.empty(1, 1)), upgradeRemedy)
-		require.ErrorContains(s, s.open(s.configs[1]), upgradeRemedy, "at its next start")
+		require.NoError(s, s.open(likeEtcd(s.empty(1, 1))))
+		s.waits("has dialed this node", 1)
 		s.stop(2)
 	})
 }

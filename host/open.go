@@ -19,7 +19,6 @@ import (
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/internal/unopened"
 	"github.com/tenet-go/tenet/host/wal"
-	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/private"
@@ -30,16 +29,16 @@ import (
 // This file opens the data directory and the log. wiring.go creates the parts that
 // depend on them, and starts the transport.
 
-var markRecovered = sched.NewMark("host: the end of the log is recovered")
-
 // Open opens a data directory, reads its log, and listens for peers. If the
 // configuration is invalid, the error lists all its problems.
 //
-// Open first asks the peers about their cluster, for at most 3 s, and fails with
-// ErrTwoClusters or ErrRejected if this node does not belong to it. The peers
-// need not run. A Dynamic host that founds a cluster alone listens for 300 ms
-// instead, unless it has no address, port 0 or a loopback address. A slow
-// lookup of a peer's name adds up to 35 s.
+// A node with data first asks its peers about their cluster, for at most 3 s, and
+// fails with ErrTwoClusters or ErrRejected if it does not belong to it. The peers
+// need not run. A slow lookup of a peer's name adds up to 35 s.
+//
+// An empty node without Config.Join opens too, but serves nothing until [Host.Init]
+// has created its cluster. Only if Listen and all Peers are on loopback do the nodes
+// create it themselves, once all of them run.
 func Open(c Config) (*Host, error) { return open(context.Background(), c, (*Host).identify) }
 
 // OpenWithin is for Tenet's own services. It is [Open] for a caller that has a
@@ -60,6 +59,7 @@ func open(ctx context.Context, c Config, identify identifier) (*Host, error) {
 	h.life = lifecycle.New(h.rt, func(err error) {
 		h.config.Logger.Error("the node has stopped", "node", h.config.ID, "error", err)
 	})
+	selfCreates := c.selfCreates() // before a first start wraps the network
 	defer h.config.releaseAddress()
 
 	if err := h.lockDir(); err != nil {
@@ -78,12 +78,10 @@ func open(ctx context.Context, c Config, identify identifier) (*Host, error) {
 		return nil, c.inDir(errors.Join(err, h.unlock()))
 	}
 
-	if err := h.connect(first); err != nil {
+	if err := h.connect(first, selfCreates); err != nil {
 		return nil, errors.Join(fileerr.Explain(err), h.log.Close(), h.unlock())
 	}
-	if h.foundsAlone() {
-		h.admission.AwaitDialers()
-	}
+	h.lobby.Start()
 	if h.Err() != nil {
 		return nil, c.inDir(h.Close())
 	}
@@ -129,7 +127,7 @@ func (h *Host) surveyFirst(caller context.Context) (admission.FirstSurvey, error
 
 // local returns what admission needs even before the node has an identity.
 func (h *Host) local() admission.Local {
-	return admission.Local{Node: h.config.node(), Dir: h.dir, History: h.history, Client: h.config.surveyClient()}
+	return admission.Local{Node: h.config.node(), Rule: h.config.rule(), Dir: h.dir, History: h.history, Client: h.config.surveyClient()}
 }
 
 // identify reads the identity of the directory, or gives it one if it is empty.
@@ -145,7 +143,8 @@ func (h *Host) identify(first admission.FirstSurvey) (identity.Identity, error) 
 		TLS:       c.TLS,
 		Client:    c.surveyClient(),
 		Reserve:   c.reserveAddress,
-		// An empty directory may also be that of a founder who comes late to an upgraded cluster.
+		Rule:      c.rule(),
+		// An empty directory may also be that of a node that is added to an upgraded cluster.
 		Final: c.finalizes() && first.AllAreFinal(),
 	}
 	if c.Check != nil {
@@ -201,6 +200,10 @@ func (h *Host) openLog() error {
 	if err != nil {
 		return fmt.Errorf("host: open the log directory: %w", err)
 	}
+	acceptsLoss, err := h.acceptsLoss()
+	if err != nil {
+		return err
+	}
 	// The log may request a summary at once. That must wait until the parts exist.
 	var opening sync.Mutex
 	opening.Lock()
@@ -208,7 +211,7 @@ func (h *Host) openLog() error {
 	h.log, err = wal.Open(dir, wal.Options{
 		SegmentBytes: h.config.SegmentBytes,
 		Existing:     h.identity.Log,
-		Truncate:     !h.config.Offline && h.alwaysAlone(),
+		Truncate:     acceptsLoss,
 		Persisted:    h.persisted,
 		Failed: func(err error) {
 			// All groups stop, because the machines may know things that are not durable.
@@ -227,9 +230,12 @@ func (h *Host) openLog() error {
 		},
 	})
 	if err != nil {
-		return err
+		return h.explainDamage(err)
 	}
 	h.logRecovery()
+	if err := h.endAcceptance(acceptsLoss); err != nil {
+		return errors.Join(err, h.log.Close())
+	}
 
 	h.room = room.New(h.rt, room.Config{
 		Life:    h.life,
@@ -262,35 +268,7 @@ func (h *Host) persisted(group uint64, seq machine.Seq) {
 	h.progress.Persisted()
 }
 
-func (h *Host) logRecovery() {
-	s := h.log.Stats()
-	switch {
-	case s.Truncated:
-		h.config.Logger.Error("the end of the write-ahead log was corrupt; acknowledged data is lost",
-			"node", h.config.ID, "found", s.Recovery)
-	case s.Recovery != "":
-		h.rt.Reach(markRecovered)
-		h.config.Logger.Warn("the end of the write-ahead log was recovered; nothing acknowledged is lost",
-			"node", h.config.ID, "found", s.Recovery)
-	}
-}
-
-// alwaysAlone reports whether the node is the only one that its cluster has ever had.
-func (h *Host) alwaysAlone() bool {
-	return len(h.identity.Nodes) == 1 && !h.identity.Joined() && datadir.MetNoPeer(h.dir)
-}
-
 // unused reports whether the directory has never had any data. It is valid during Open.
 func (h *Host) unused() bool {
 	return !h.hasRecords() && h.identity.Original() && !h.identity.HasCatalog
-}
-
-// foundsAlone reports whether the node is about to found a cluster by itself, at an
-// address that the members of an existing cluster may dial.
-func (h *Host) foundsAlone() bool {
-	c := &h.config
-	if !c.Dynamic || !c.trustsPeers() {
-		return false
-	}
-	return len(h.identity.Nodes) <= 1 && h.unused() && c.node().Reachable()
 }

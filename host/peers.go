@@ -100,12 +100,19 @@ type StopWatcher interface {
 func (h *Host) peerChanged(id machine.NodeID) {
 	h.agreement.Announce(id)
 	h.progress.PeerChanged(id)
-	h.recordSighting(id) // the transport may forget the peer before the next maintenance
 	for _, g := range h.groups.Running() {
 		if w, ok := g.app.(Watcher); ok {
 			w.PeerChanged(id)
 		}
 	}
+}
+
+func (h *Host) peerRefused(id machine.NodeID, address string) {
+	if h.lobby.IsWaiting() {
+		h.lobby.Called(id, address)
+		return
+	}
+	h.admission.Refused(id, address)
 }
 
 func (h *Host) peerStopped(id machine.NodeID) {

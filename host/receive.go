@@ -5,7 +5,6 @@ import (
 
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/internal/pinning"
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -73,11 +72,16 @@ func (r receiver) control(from machine.NodeID, b []byte) {
 	if m.Upgrade != "" && h.config.finalizes() && h.network.online.Load() {
 		h.upgrade.Receive(from, m.Upgrade)
 	}
-	if h.config.trustsPeers() {
-		h.fitness.CheckProgress(from, m.Seen)
-	}
+	h.checkProgress(from, m.Seen)
 	if g := h.groups.Get(m.Group); g != nil && m.Rejected != (machine.Blob{}) {
 		g.reportTransfer(Transfer{Blob: m.Rejected, RejectedBy: from})
+	}
+}
+
+// checkProgress stops the host if a peer has seen more of its log than it has.
+func (h *Host) checkProgress(peer machine.NodeID, seen control.Progress) {
+	if h.config.trustsPeers() {
+		h.fitness.CheckProgress(peer, seen)
 	}
 }
 
@@ -92,7 +96,7 @@ func (r receiver) Part(from machine.NodeID, channel uint64, message, body []byte
 func (r receiver) Serve(kind string, conn net.Conn) {
 	h := r.host
 	if kind == pinning.Kind {
-		h.ReportForClients(private.Key{}).Send(h.rt, conn)
+		h.serveReport(conn)
 		return
 	}
 	h.mu.RLock()
@@ -105,28 +109,6 @@ func (r receiver) Serve(kind string, conn net.Conn) {
 		return
 	}
 	serve(conn)
-}
-
-// Introduction lets the transport describe this node in a handshake.
-func (r receiver) Introduction(peer machine.NodeID) string {
-	if !r.host.config.trustsPeers() {
-		return ""
-	}
-	return r.host.admission.Introduction(peer)
-}
-
-// Introduced receives the Introduction of a node whose handshake has failed.
-func (r receiver) Introduced(from machine.NodeID, text string) {
-	if r.host.config.trustsPeers() {
-		r.host.admission.IntroducedBy(from, text)
-	}
-}
-
-// Mistaken reports a node that has dialed this one for another node ID.
-func (r receiver) Mistaken(from machine.NodeID, address string, sought machine.NodeID) {
-	if r.host.config.trustsPeers() {
-		r.host.admission.Mistaken(from, address, sought)
-	}
 }
 
 // DirectoryOf lets the transport tell a peer which data directory it expects there.

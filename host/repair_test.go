@@ -15,7 +15,7 @@ import (
 // The folder of a group is empty until its first snapshot, and many ways to copy
 // files leave empty folders out.
 func TestRepairRefusesAFolderThatNamesNoGroup(t *testing.T) {
-	c := config(transporttest.New(1), nil, 1)
+	c := config(transporttest.NewLocal(1), nil, 1)
 	c.Dir = t.TempDir()
 	h, _, _ := start(t, c, 1)
 	require.NoError(t, h.Close())

@@ -1,7 +1,11 @@
 package host
 
 import (
+	"net"
+
 	"github.com/tenet-go/tenet/host/internal/nodeset"
+	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/internal/pinning"
 	"github.com/tenet-go/tenet/internal/private"
 )
@@ -12,6 +16,7 @@ func (h *Host) ReportForClients(key private.Key) pinning.Report {
 	id := h.Identity()
 	r := pinning.Report{
 		Node:        id.Node,
+		ClusterID:   id.ClusterID,
 		Origin:      id.Origin,
 		Initial:     id.Nodes,
 		Directories: h.Internal(key).DirectoryIDs(),
@@ -23,4 +28,18 @@ func (h *Host) ReportForClients(key private.Key) pinning.Report {
 		}
 	}
 	return r
+}
+
+// serveReport sends the report to a client.
+func (h *Host) serveReport(conn net.Conn) {
+	r := h.ReportForClients(private.Key{})
+	// The handlers may run before the transport is set. A client asks again.
+	if !h.network.online.Load() {
+		conn.Close()
+		return
+	}
+	if h.network.ClientVersion(private.Key{}, conn) < peerversion.Final {
+		r.Origin = clusterid.OriginForRelease7(r.Origin, r.ClusterID) // as in the handshake
+	}
+	r.Send(h.rt, conn)
 }

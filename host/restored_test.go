@@ -34,7 +34,7 @@ func TestARestoredClusterMarksItsSettings(t *testing.T) {
 				if name == "new" {
 					want = "usual"
 				}
-				network := transporttest.New(1)
+				network := transporttest.NewLocal(1)
 				first, joiner := dynamic(network, 5), dynamic(network, 6, 5)
 				require.NoError(t, create(first))
 				five, _, _ := start(t, first, 1)

@@ -17,7 +17,7 @@ import (
 
 func TestAGroupRunsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h, g, app := start(t, config(transporttest.New(1), disktest.New(1).Folder(), 1), 7)
+		h, g, app := start(t, config(transporttest.NewLocal(1), disktest.New(1).Folder(), 1), 7)
 		require.True(t, g.Request(1, register.Put{Value: 1}))
 		synctest.Wait() // the group has appended
 		again := host.GroupConfig{ID: 7, Protocol: register.Protocol{}, Codec: register.Codec{}}
@@ -47,7 +47,7 @@ func TestAGroupRunsOnce(t *testing.T) {
 }
 
 func TestAHostWithPeersListens(t *testing.T) {
-	c := config(transporttest.New(1), disktest.New(1).Folder(), 1)
+	c := config(transporttest.NewLocal(1), disktest.New(1).Folder(), 1)
 	c.Listen = ""
 	_, err := host.Open(c)
 	require.ErrorContains(t, err, `Listen is not set, expected the address at which peers reach this node, such as "node1:1"`)

@@ -127,6 +127,9 @@ func (r *Runner) Do(ctx context.Context, q Request) (_ machine.Result, err error
 	if err := r.checkOpen(entered); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
+	if err := r.awaitCluster(ctx, q.Deadline); err != nil {
+		return nil, outcome.NotApplied(err)
+	}
 	r.drain.Enter()
 	defer r.drain.Leave()
 	if err := r.acquire(ctx, q.Deadline); err != nil {
@@ -142,6 +145,19 @@ func (r *Runner) Do(ctx context.Context, q Request) (_ machine.Result, err error
 		<-sched.Wait(r.rt, c.done)
 	}
 	return c.result, c.err
+}
+
+// awaitCluster keeps a request from an empty node's machine, so that its outcome is known.
+func (r *Runner) awaitCluster(ctx context.Context, deadline time.Time) error {
+	if !r.group.host.lobby.IsWaiting() {
+		return nil
+	}
+	if !deadline.IsZero() {
+		var cancel context.CancelFunc
+		ctx, cancel = r.rt.WithTimeout(ctx, r.rt.Until(deadline))
+		defer cancel()
+	}
+	return r.group.AwaitCluster(ctx)
 }
 
 // Start submits a request without blocking, and fails if the limit of pending
@@ -291,6 +307,7 @@ func (c *Call) await(ctx context.Context) (why error) {
 
 // unanswered classifies a request that was submitted and has no response.
 func (c *Call) unanswered(why error) error {
+	why = c.runner.group.host.explainWait(why)
 	if c.request.ReadOnly {
 		return outcome.NotApplied(why)
 	}

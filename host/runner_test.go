@@ -21,7 +21,7 @@ import (
 func withRunner(t *testing.T, limit int, f func(*testing.T, *host.Runner, *host.Group, *disktest.Disk)) {
 	synctest.Test(t, func(t *testing.T) {
 		d := disktest.New(1)
-		h, err := host.Open(config(transporttest.New(1), d.Folder(), 1))
+		h, err := host.Open(config(transporttest.NewLocal(1), d.Folder(), 1))
 		require.NoError(t, err)
 		t.Cleanup(func() { d.Resume(); _ = h.Close() })
 		g, err := h.Recover(host.GroupConfig{ID: 7, Protocol: register.Protocol{}, Codec: register.Codec{}})

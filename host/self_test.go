@@ -34,7 +34,7 @@ func (echo) Step(in machine.Input, out *machine.Output) {
 // TestMessagesToTheNodeItselfArrive: they do so in the explorer, too.
 func TestMessagesToTheNodeItselfArrive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h, err := host.Open(config(transporttest.New(1), disktest.New(1).Folder(), 1))
+		h, err := host.Open(config(transporttest.NewLocal(1), disktest.New(1).Folder(), 1))
 		require.NoError(t, err)
 		defer func() { require.NoError(t, h.Close()) }()
 		g, err := h.Recover(host.GroupConfig{Protocol: echo{}, Codec: register.Codec{}})

@@ -87,6 +87,9 @@ func (h *Host) Require(group uint64, settings ...Setting) error {
 // immediately, even after a restart. It fails with ErrSettings if too many
 // nodes have other values.
 func (h *Host) Confirm(ctx context.Context, group uint64) error {
+	if err := h.AwaitCluster(ctx); err != nil {
+		return err
+	}
 	return h.agreement.Confirm(ctx, group)
 }
 

@@ -14,10 +14,12 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -62,7 +64,7 @@ func TestARefusedFirstStartStoresNothing(t *testing.T) {
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := simulated(transporttest.New(1), 1, 1)
+			c := simulated(transporttest.NewLocal(1), 1, 1)
 			taken, err := c.Network.Listen(":2")
 			require.NoError(t, err)
 			defer taken.Close()
@@ -79,8 +81,9 @@ func TestARefusedFirstStartStoresNothing(t *testing.T) {
 // Release 20c9781 ran with these.
 func TestOddConfigurationsStillStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := simulated(transporttest.New(1), 1, 1, 2, 3)
+		c := simulated(transporttest.NewLocal(1), 1, 1, 2, 3)
 		c.Peers[2], c.Peers[3], c.StallTimeout = "down:1", "down:1", 500*time.Microsecond
+		c.creation.Mode = creation.AtOnce
 		reopen(t, c)
 		c.Peers[1], c.Peers[2] = "node1", "gone:"
 		reopen(t, c)
@@ -121,7 +124,7 @@ func TestStoredSettings(t *testing.T) {
 		"named":      {Config{}, Config{Application: "kv"}, ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := simulated(transporttest.New(1), 1, 1)
+			c := simulated(transporttest.NewLocal(1), 1, 1)
 			c.Shared, c.Application = test.first.Shared, test.first.Application
 			reopen(t, c)
 			c.Shared, c.Application = test.then.Shared, test.then.Application
@@ -142,7 +145,7 @@ func TestStoredSettings(t *testing.T) {
 
 func TestPeersWithOtherSettingsAreRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		with := func(c Config, value string) Config {
 			c.Shared = []Setting{{Name: "a", Value: value}}
 			return c
@@ -150,11 +153,10 @@ func TestPeersWithOtherSettingsAreRefused(t *testing.T) {
 		one, second := running(t, with(simulated(network, 1, 1, 2), "right")), simulated(network, 2, 1, 2)
 		two := running(t, with(second, "wrong"))
 		time.Sleep(5 * time.Second) // virtual
-		require.ErrorIs(t, one.Peers()[2].LastError, transport.OtherSettings)
-		require.ErrorContains(t, two.Peers()[1].LastError, "a is right at node 1, but wrong at node 2")
+		require.ErrorContains(t, one.lobby.Waiting(), "a is right at node 1, but wrong at node 2")
 		require.NoError(t, two.Close())
 
-		two = running(t, with(second, "right")) // it has never met a peer
+		two = running(t, with(second, "right")) // it is still empty
 		time.Sleep(5 * time.Second)
 		require.True(t, one.Peers()[2].Connected)
 		require.NoError(t, two.Close())
@@ -170,7 +172,7 @@ func TestPeersWithOtherSettingsAreRefused(t *testing.T) {
 
 func TestSettingsAreStoredOnceAPeerAgrees(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		c := simulated(network, 1, 1, 2)
 		c.Shared = []Setting{{Name: "a", Value: "1"}}
 		h := running(t, c)
@@ -188,32 +190,6 @@ func TestSettingsAreStoredOnceAPeerAgrees(t *testing.T) {
 	})
 }
 
-// The addresses of stale Peers may belong to another cluster with the same name.
-// At the address of its node 1, this is that node after the loss of its disk.
-func TestAClusterWithItsOwnNodeOfThisIDIsNoRival(t *testing.T) {
-	for name, want := range map[string]error{"other": nil, "node1": ErrTwoClusters} {
-		synctest.Test(t, func(t *testing.T) {
-			network := transporttest.New(1)
-			one := running(t, simulated(network, 1, 1, 2, 3))
-			running(t, simulated(network, 2, 1, 2, 3))
-			running(t, simulated(network, 3, 1, 2, 3))
-			time.Sleep(time.Second) // virtual: they meet
-			require.NoError(t, one.Close())
-			c := simulated(network, 1, 1)
-			c.Network, c.Peers[1] = network.Host(name), name+":1"
-			unheard := c
-			unheard.Listen = ""
-			reopen(t, unheard)
-			c.Peers[2], c.Peers[3] = "node2:1", "node3:1"
-			h, err := Open(c)
-			if require.ErrorIs(t, err, want); err == nil {
-				time.Sleep(5 * time.Second)
-				require.NoError(t, h.Close())
-			}
-		})
-	}
-}
-
 func overwrite(t *testing.T, folder disk.Folder, name string, content []byte) {
 	t.Helper()
 	require.NoError(t, metafile.WritePlain(folder, name, content))
@@ -221,7 +197,7 @@ func overwrite(t *testing.T, folder disk.Folder, name string, content []byte) {
 
 func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		c := simulated(network, 1, 1, 2)
 		c.Application = "test" // so that it has settings
 		one, two := running(t, c), running(t, simulated(network, 2, 1, 2))
@@ -229,8 +205,9 @@ func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 		require.NoError(t, two.Close())
 		require.NoError(t, one.DestroyGroup(9)) // so that it has a catalog
 		require.NoError(t, one.Close())
-		want := one.identity
-		want.HasCatalog = true
+		want, err := identity.Read(c.Folder)
+		require.NoError(t, err)
+		require.True(t, want.HasCatalog)
 		for _, name := range layout.MetadataFiles() {
 			good, err := metafile.ReadPlain(c.Folder, name)
 			require.NoError(t, err)

@@ -42,6 +42,20 @@ func (h *Host) wireUpgrade() {
 		Describe: h.describe,
 		Logger:   h.config.Logger,
 	})
+	h.idAgreement = upgrade.NewIDAgreement(upgrade.IDConfig{
+		Life:     h.life,
+		Client:   h.config.surveyClient(),
+		Describe: h.describe,
+		Logger:   h.config.Logger,
+		Store:    h.lobby.SetClusterID,
+	})
+}
+
+// agreeOnClusterID returns when the node has a cluster with an ID, or the host stops.
+func (h *Host) agreeOnClusterID() {
+	if h.AwaitCluster(h.life.Context()) == nil && h.lobby.ClusterID() == "" {
+		h.idAgreement.Run()
+	}
 }
 
 // serveFinalize responds to "tenet node finalize".

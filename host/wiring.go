@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/fitness"
 	"github.com/tenet-go/tenet/host/internal/former"
 	"github.com/tenet-go/tenet/host/internal/layout"
+	"github.com/tenet-go/tenet/host/internal/lobby"
 	"github.com/tenet-go/tenet/host/internal/members"
 	"github.com/tenet-go/tenet/host/internal/nodeset"
 	"github.com/tenet-go/tenet/host/internal/poll"
@@ -21,6 +22,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/finality"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/metafile"
@@ -29,8 +31,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// maintenanceInterval is how often a host looks for clock jumps and former peers, and
-// stores which peers it has seen.
+// maintenanceInterval is how often a host looks for former peers.
 const maintenanceInterval = 30 * time.Second
 
 // network is the host's transport. The parts are created before it, and its handlers may
@@ -51,7 +52,7 @@ func (n *network) Stats() map[machine.NodeID]transport.PeerStats {
 
 // connect creates the parts that concern peers and settings, acts on the first survey,
 // and starts the transport.
-func (h *Host) connect(first admission.FirstSurvey) error {
+func (h *Host) connect(first admission.FirstSurvey, selfCreates bool) error {
 	c := &h.config
 	if err := h.loadMetadata(); err != nil {
 		return c.inDir(err)
@@ -60,13 +61,13 @@ func (h *Host) connect(first admission.FirstSurvey) error {
 		c.Listen = ""
 		c.Peers = nil
 	}
+	h.wireLobby(selfCreates)
 	h.wireUpgrade()
 	h.wirePeers()
 	h.wireAdmission()
 
 	if c.trustsPeers() {
-		h.progress.Begin(h.identity.DirectoryID(), h.rt.Rand().Uint64())
-		if err := h.admission.Admit(first, h.hasRecords(), h.foundsAlone()); err != nil {
+		if err := h.admit(first); err != nil {
 			return c.inDir(err)
 		}
 	}
@@ -77,6 +78,7 @@ func (h *Host) connect(first admission.FirstSurvey) error {
 	}
 
 	h.Serve(survey.Kind(c.Dynamic), h.serveDescription)
+	h.Serve(creation.Kind, h.serveInit)
 	h.warnOfUnknownPeers()
 	started, err := transport.Start(h.transportConfig())
 	if err != nil {
@@ -86,6 +88,16 @@ func (h *Host) connect(first admission.FirstSurvey) error {
 	h.network.online.Store(true)
 	h.Serve(finality.Kind, h.serveFinalize) // it needs the transport
 	h.startBackgroundTasks()
+	return nil
+}
+
+// admit acts on the first survey.
+func (h *Host) admit(first admission.FirstSurvey) error {
+	h.progress.Begin(h.identity, h.rt.Rand().Uint64())
+	if !h.lobby.IsWaiting() {
+		return h.admission.Admit(first)
+	}
+	h.history.SetAddress(h.config.node().Address())
 	return nil
 }
 
@@ -102,8 +114,8 @@ func (h *Host) loadMetadata() error {
 	}
 
 	redialWithin := map[machine.NodeID]time.Duration{}
-	if c.Dynamic && len(h.identity.Nodes) == 1 {
-		redialWithin[h.identity.Nodes[0]] = admission.FounderRedial
+	if c.rule().Mode == creation.LikeEtcd && len(h.identity.Nodes) == 1 {
+		redialWithin[h.identity.Nodes[0]] = lobby.FounderRedial
 	}
 	h.addresses, err = addresses.Open(h.rt, addresses.Config{
 		Dir:           h.dir,
@@ -210,7 +222,7 @@ func (h *Host) transportConfig() transport.Config {
 		Handler:   receiver{h},
 		Admit:     h.directoryIDs.Admit,
 		Compare:   h.agreement.CheckHandshake,
-		Refused:   h.admission.Refused,
+		Refused:   h.peerRefused,
 		Changed:   h.peerChanged,
 		Stopped:   h.peerStopped,
 		Forgotten: h.peerForgotten,
@@ -258,13 +270,13 @@ func (h *Host) startBackgroundTasks() {
 			Members:      h.members.All,
 		}
 		h.life.Every(maintenanceInterval, func() {
-			h.maintainSightings()
 			pruner.Prune()
-			h.history.FlushSoon() // which also records a jump of the clock
+			h.history.FlushSoon()
 		})
 	}
 	if c.finalizes() {
 		h.upgrade.Start()
+		h.life.Go(h.agreeOnClusterID)
 	}
 	if c.Offline {
 		return

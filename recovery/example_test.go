@@ -16,7 +16,7 @@ func ExampleStart() {
 	node, err := recovery.Start(ctx, recovery.Chain, &counter{}, replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "node1:7000"},
 		// A service has three Peers, and sets Dir instead of these.
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("node1"), SegmentBytes: 1 << 20,
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("node1"), SegmentBytes: 1 << 20,
 	})
 	if err != nil {
 		log.Fatal(err)

@@ -58,7 +58,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	}
 	err := backupfile.WriteHeader(w, backupfile.Header{
 		Cluster:     n.config.Cluster,
-		Origin:      datadir.DerivedOrigin(n.identity().Origin, n.rt.Text()),
+		Origin:      datadir.DerivedOrigin(n.identity().Origin, datadir.After(n.rt.Text(), n.host.Identity().ClusterID)),
 		Group:       n.number,
 		Index:       snapshot.Index(),
 		Term:        n.views.Current().Term,

@@ -170,7 +170,7 @@ func withTrap(t *testing.T, blocks bool, test func(*testing.T, *trappedNode)) {
 		if blocks {
 			n.released = make(chan struct{})
 		}
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		n.app = trapped{n.trap}
 		n.remote = replicated.ClientConfig{Network: network.Host("client"), Tracer: trappedTracer{new(trap)}}
 		n.config = replicated.Config{

@@ -110,7 +110,6 @@ func newClient(config ClientConfig, connections finder.Config) *Client {
 func newGuardedClient(guard *pinning.Guard, config ClientConfig, connections finder.Config) *Client {
 	config.complete()
 	connections.Group = config.Group
-	connections.Moves = guard.Moves
 	connections.Dial = func(ctx context.Context, address string) (net.Conn, uint16, error) {
 		return guard.DialVersion(ctx, address, clientKind(config.Group))
 	}
@@ -168,9 +167,8 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 // revision. The client finds that out when it connects, so only during a call if
 // it is from [NewClient].
 //
-// After a restore or a recovery, calls fail with ErrReplaced. A cluster that was
-// founded again on empty disks, at most of the client's addresses, serves the client.
-// The next call of SameCluster then returns a context for that cluster.
+// Calls then fail with ErrReplaced: the client never follows another cluster. If its own
+// returns after all, the next call of SameCluster returns a context for that.
 func (c *Client) SameCluster() context.Context { return c.remote.Finder.SameCluster() }
 
 // SetAddresses is for Tenet's own services, which may know where the nodes have

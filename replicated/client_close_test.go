@@ -33,7 +33,7 @@ func (g *heldNetwork) Dial(ctx context.Context, address string) (net.Conn, error
 
 func TestClientThatIsClosedWhileItConnectsKeepsNoConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		n := startTalker(t, network)
 		g := &heldNetwork{Network: network.Host("client"), at: make(chan struct{}, 10)}
 		c, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: g})

@@ -4,15 +4,12 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"net"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -54,54 +51,10 @@ func TestSameClusterSurvivesARestartButNotEmptyDisks(t *testing.T) {
 		time.Sleep(time.Minute)
 		require.ErrorIs(t, context.Cause(first), replicated.ErrReplaced)
 
-		second := client.SameCluster()
-		result, err := client.Do(t.Context(), "7")
-		require.NoError(t, err, "the client goes on")
-		require.Equal(t, "8", result)
-		require.NoError(t, second.Err())
+		_, err = client.Do(t.Context(), "7")
+		require.ErrorIs(t, err, replicated.ErrReplaced)
 		require.NoError(t, client.Close())
-		require.ErrorIs(t, context.Cause(second), context.Canceled)
 		closeNodes(t, nodes)
-	})
-}
-
-// gatedNetwork fails all dials while closed is set.
-type gatedNetwork struct {
-	transport.Network
-	closed atomic.Bool
-}
-
-func (n *gatedNetwork) Dial(ctx context.Context, address string) (net.Conn, error) {
-	if n.closed.Load() {
-		return nil, errors.New("no new connections")
-	}
-	return n.Network.Dial(ctx, address)
-}
-
-// The client's only dial shows it one data directory, which the second cluster does not list.
-func TestAClientThatHasDialedDuringTheFoundingNoticesASecondOne(t *testing.T) {
-	inBubble(t, func(t *testing.T, s sums) {
-		first := s.start(s.config(1, 1, 2, 3))
-		config := s.client()
-		network := &gatedNetwork{Network: config.Network}
-		config.Network = network
-		client, err := replicated.Dial(t.Context(), []string{"host1:1"}, config)
-		require.NoError(t, err)
-		defer func() { require.NoError(t, client.Close()) }()
-		same := client.SameCluster()
-
-		// As if node 1 had won the election before the client looked for another node.
-		network.closed.Store(true)
-		second := s.start(s.config(2, 1, 2, 3))
-		s.add(first, "1", "1")
-		time.Sleep(10 * time.Second) // virtual
-		require.NoError(t, same.Err())
-		s.close(first, second)
-
-		defer s.close(s.start(s.config(2, 1, 2, 3)), s.start(s.config(3, 1, 2, 3)))
-		network.closed.Store(false)
-		time.Sleep(time.Minute)
-		require.ErrorIs(t, context.Cause(same), replicated.ErrReplaced)
 	})
 }
 

@@ -19,7 +19,7 @@ import (
 func one(t *testing.T, peers Peers) (*Server, *Node) {
 	t.Helper()
 	s, err := Open(Config{
-		ID: 1, Peers: peers, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("host1"), SegmentBytes: 1 << 16,
+		ID: 1, Peers: peers, Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("host1"), SegmentBytes: 1 << 16,
 	})
 	require.NoError(t, err)
 	n, err := s.Start(t.Context(), 1, silent{})

@@ -14,7 +14,9 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/durations"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/warnings"
@@ -32,15 +34,15 @@ type Config struct {
 	// Listen is the listen address, such as ":7001". The default is this node's
 	// address in Peers.
 	Listen string
-	// Peers maps node IDs to addresses, including this node's. At a cluster's
-	// first start it lists the initial members, and must be identical on all
+	// Peers maps node IDs to addresses, including this node's. Until [Init] has
+	// created the cluster, it lists the initial members, and must be identical on all
 	// those nodes. After that, membership changes only through methods such as
 	// Node.Change, and Peers only overrides the members' stored addresses.
 	Peers Peers
 	// PeersAreHints makes the stored addresses of other nodes override Peers, so
 	// that a member can move to another address without a restart of this node.
 	PeersAreHints bool
-	// Join makes a new node join a running cluster instead of forming one. ID
+	// Join makes a new node join a running cluster instead of waiting for Init. ID
 	// must be new to the cluster, and Peers must list this node and at least
 	// one running node. The new node then waits until an existing member adds
 	// it with Node.Add or Node.Change. Join is ignored if Dir already holds a
@@ -50,7 +52,7 @@ type Config struct {
 	// by itself.
 	Naming Naming
 	// Cluster is the cluster name, by default "tenet". Nodes reject peers and
-	// clients with another name, so give each cluster a unique name.
+	// clients with another name.
 	Cluster string
 	// Log is the consensus protocol: Raft (the default) or MultiPaxos. It must
 	// be the same on all nodes and across restarts.
@@ -146,6 +148,8 @@ type Config struct {
 	// Package replicatedtest simulates both.
 	Folder  disk.Folder
 	Network transport.Network
+
+	creation creation.Rule // see SetCreation
 }
 
 // TLS holds the certificate, key and CA files. See [transport.TLS].
@@ -215,11 +219,13 @@ func (c *Config) logConfig(id host.Identity) LogConfig {
 func clusterName(name string) string { return cmp.Or(name, "tenet") }
 
 func (c *Config) host() host.Config {
-	return host.Config{
+	config := host.Config{
 		ID: c.ID, Cluster: c.Cluster, Dir: c.Dir, Listen: c.Listen, Peers: c.Peers, TLS: c.TLS,
 		StallTimeout: c.StallTimeout, SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: c.Network,
 		Application: c.Application, Shared: c.shared(), PeersAreHints: c.PeersAreHints,
 	}
+	config.SetCreation(private.Key{}, c.creation)
+	return config
 }
 
 // Peers maps node IDs to addresses. *Peers implements flag.Value, with the text

@@ -22,7 +22,7 @@ type unused struct{ rsm.StateMachine }
 func TestDelayedEditHasNoEffect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, err := Start(t.Context(), unused{}, Config{
-			ID: 1, Peers: Peers{1: "a:1"}, SegmentBytes: 1 << 16, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("a"),
+			ID: 1, Peers: Peers{1: "a:1"}, SegmentBytes: 1 << 16, Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("a"),
 		})
 		require.NoError(t, err)
 		defer func() { require.NoError(t, n.Close(t.Context())) }()

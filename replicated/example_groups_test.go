@@ -15,7 +15,7 @@ func ExampleServer_Create() {
 	ctx := context.Background()
 	server, err := replicated.Open(replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "node1:7001"}, SegmentBytes: 1 << 16,
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("node1"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("node1"),
 	})
 	if err != nil {
 		panic(err)

@@ -15,7 +15,7 @@ import (
 func startInMemory(ctx context.Context, app rsm.StateMachine) *replicated.Node {
 	node, err := replicated.Start(ctx, app, replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "node1:7001"}, SegmentBytes: 1 << 16, ElectionTimeout: 50 * time.Millisecond,
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("node1"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("node1"),
 	})
 	if err != nil {
 		panic(err)

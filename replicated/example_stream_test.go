@@ -24,7 +24,7 @@ func (f *feed) Apply(_ uint64, event string) string {
 func ExampleStream() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	node := startOn(ctx, new(feed), transporttest.New(1))
+	node := startOn(ctx, new(feed), transporttest.NewLocal(1))
 	defer func() { _ = node.Close(ctx) }()
 
 	stream := node.Stream()

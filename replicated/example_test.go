@@ -71,7 +71,7 @@ func Example() {
 func ExampleNode_Add() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	node, err := replicated.Start(ctx, new(adder), replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "node1:7000"},
 		Folder: disktest.New(1).Folder(), Network: network.Host("node1"), SegmentBytes: 1 << 20,

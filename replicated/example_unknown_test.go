@@ -47,7 +47,7 @@ func ExampleAwait() {
 	defer cancel()
 	short, expire := context.WithCancel(ctx) // it stands for a deadline
 	defer expire()
-	node := startOn(ctx, &tardyAdder{expire: expire}, transporttest.New(1))
+	node := startOn(ctx, &tardyAdder{expire: expire}, transporttest.NewLocal(1))
 	defer func() { _ = node.Close(ctx) }()
 
 	result, err := node.Do(short, "5")
@@ -107,7 +107,7 @@ func (s *till) Restore(r io.Reader) error {
 func Example_requestIDs() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	node := startOn(ctx, new(till), network)
 	defer func() { _ = node.Close(ctx) }()
 

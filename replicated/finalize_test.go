@@ -197,29 +197,3 @@ func TestFinalizeNeedsEveryMember(t *testing.T) {
 		require.NoError(t, b.nodes[2].Finalize(b.ctx()), "it is safe to repeat")
 	})
 }
-
-func TestAFounderThatComesLate(t *testing.T) {
-	for _, finalizesFirst := range []bool{false, true} {
-		withBuilds(t, 3, func(t *testing.T, b *builds) {
-			for _, id := range []machine.NodeID{1, 2} {
-				b.start(id, newNotebook())
-			}
-			b.leader()
-			b.stopAll()
-			for _, id := range []machine.NodeID{1, 2} {
-				release7.Backdate(t, b.disks[id].Folder())
-				b.start(id, newNotebook())
-			}
-			b.leader()
-			if finalizesFirst {
-				require.NoError(t, b.nodes[1].Finalize(b.ctx()))
-			}
-
-			b.start(3, newNotebook())
-			b.allAgree(0)
-			for id := range b.nodes {
-				require.Equal(t, !finalizesFirst, b.isDue(id), "node %d", id)
-			}
-		})
-	}
-}

@@ -1,6 +1,7 @@
 package replicated_test
 
 import (
+	"bytes"
 	"io"
 	"testing"
 	"testing/synctest"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/creation"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/replicated"
@@ -41,22 +44,23 @@ func TestHandshakeSettings(t *testing.T) {
 		"log vr, leases for an election timeout of 1.5s":                          {Log: chain, ElectionTimeout: 1500 * time.Millisecond},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			network := transporttest.New(1)
+			network := transporttest.NewLocal(1)
 			peer, err := network.Host("b").Listen("b:1")
 			require.NoError(t, err)
 			defer peer.Close()
 			c.ID, c.Peers, c.SegmentBytes = 1, replicated.Peers{1: "a:1", 2: "b:1"}, 4096
 			c.Folder, c.Network = disktest.New(1).Folder(), network.Host("a")
+			c.SetCreation(private.Key{}, creation.Rule{Mode: creation.AtOnce}) // the peer is no node
 			s, err := replicated.Open(c)
 			require.NoError(t, err)
 			defer func() { require.NoError(t, s.Close()) }()
-			survey, err := peer.Accept()
-			require.NoError(t, err)
-			defer survey.Close()
-			conn, err := peer.Accept()
-			require.NoError(t, err)
-			defer conn.Close()
-			hello, _ := io.ReadAll(conn) // until the node's handshake times out
+			var hello []byte
+			for hello == nil || bytes.Contains(hello, []byte("host: join")) { // surveys come first
+				conn, err := peer.Accept()
+				require.NoError(t, err)
+				hello, _ = io.ReadAll(conn) // until the node's handshake times out
+				require.NoError(t, conn.Close())
+			}
 			require.Contains(t, string(hello), string([]byte{byte(len(want)), 0})+want, "the text follows its 16-bit length")
 		})
 	}

@@ -18,7 +18,7 @@ import (
 
 // Naming lets all nodes start with the same configuration, apart from their own
 // name and address. A named node gets a new node ID for each empty data
-// directory. It then founds the cluster, joins it as a voter, or replaces its
+// directory. It then joins the cluster as a voter, or replaces its
 // predecessor of the same name. A node that is not a founder gives up its vote
 // when it shuts down. A founder keeps it until other nodes have taken its place.
 // See [docs/operate/names.md].
@@ -31,8 +31,8 @@ type Naming struct {
 	// Seeds are addresses of nodes, as host:port. A DNS name stands for all its
 	// addresses, and is resolved every few seconds.
 	Seeds []string
-	// Founders are the names of the initial members, at most 31. They found the
-	// cluster only if all are running, and none has met a node with data. The
+	// Founders are the names of the initial members, at most 31. [Init] creates
+	// the cluster only if all are running, and none has met a node with data. The
 	// cluster never shrinks by itself below their number.
 	Founders []string
 	// Advertise is the address at which others reach this node. It may change at
@@ -41,14 +41,10 @@ type Naming struct {
 	// Insecure lets any process that can connect become a member. Without it,
 	// TLS.Roles must be set, and nodes need certificates with the role "peer".
 	Insecure bool
-	// JoinOnly forbids the node to found a cluster. Set it once the cluster exists:
-	// founders on empty disks cannot tell silent members from none. A node that was
-	// restored as a cluster of its own then waits until all founders respond.
-	JoinOnly bool
 }
 
-// Flags registers the flags -name, -seeds, -founders, -advertise, -insecure-join
-// and -join-only. Parsing the flag set fills in n.
+// Flags registers the flags -name, -seeds, -founders, -advertise and
+// -insecure-join. Parsing the flag set fills in n.
 func (n *Naming) Flags(set *flag.FlagSet) {
 	list := func(to *[]string) func(string) error {
 		return func(s string) error {
@@ -63,7 +59,6 @@ func (n *Naming) Flags(set *flag.FlagSet) {
 	set.Func("founders", "the initial members, as `name,name,...`", list(&n.Founders))
 	set.StringVar(&n.Advertise, "advertise", "", "`address` at which other nodes reach this one (default -listen)")
 	set.BoolVar(&n.Insecure, "insecure-join", false, `admit nodes without a certificate that has the role "peer"`)
-	set.BoolVar(&n.JoinOnly, "join-only", false, "never found a cluster; set it once the cluster exists")
 }
 
 // CloseWithNode is for Tenet's own services with one group. It makes a new server
@@ -102,7 +97,7 @@ func OpenNamedWith(ctx context.Context, _ private.Key, c Config, data roster.Dat
 	for rt := sched.Of(c.Folder, c.Network); ; {
 		s, r, err := enterCluster(ctx, c, roster.Config{
 			Naming: naming, Cluster: trial.Cluster, Dir: c.Dir, Listen: c.Listen, TLS: c.TLS, Logger: trial.Logger, Folder: c.Folder, Network: c.Network,
-			Data: data,
+			Data: data, Rule: c.creation,
 		})
 		if !errors.Is(err, host.ErrNoResponse) {
 			return s, r, err
@@ -123,6 +118,7 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 		return nil, nil, fmt.Errorf("replicated: %w", err)
 	}
 	c.ID, c.Peers, c.Join, c.PeersAreHints = start.ID, start.Peers, start.Join, true
+	c.creation = start.Rule
 	if start.HandOver {
 		if names.Receipt, err = handOverData(ctx, c, r); err != nil {
 			return nil, nil, fmt.Errorf("replicated: %w", err)

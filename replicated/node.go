@@ -119,9 +119,9 @@ func (c *Config) responseTimeout() time.Duration { return responseTimeouts * c.E
 // wait for one. app must be in its initial state, unless it is
 // [rsm.Persistent]. ctx applies only to startup.
 //
-// There is no separate bootstrap step: to create a cluster, start each node in
-// Config.Peers. A named node without data waits until it has founded or found
-// its cluster, so start the founders concurrently.
+// An empty node serves nothing until [Init] has created its cluster. Only nodes whose
+// addresses are all on loopback create it themselves, once all of them run. For an empty
+// named node, Start itself waits, so start the founders concurrently.
 func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 	s, r, err := OpenNamed(ctx, private.Key{}, c.of(app))
 	if err != nil {
@@ -131,7 +131,7 @@ func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 	s.derived = s.config.Application != c.Application
 	n, err := s.Start(ctx, 1, app)
 	if err != nil {
-		return nil, errors.Join(err, s.Close())
+		return nil, joinDistinct(err, s.Close())
 	}
 	if r != nil {
 		n.life.Go(n.runRoster)
@@ -279,7 +279,7 @@ func (n *Node) connectBase() {
 		Self:         n.config.ID,
 		Members:      fixed,
 		Life:         n.life,
-		AwaitServing: func(ctx context.Context) error { return n.renumberGate.Await(ctx) }, // which is created later
+		AwaitServing: n.awaitServing,
 		Explain:      n.leaderless,
 	})
 }

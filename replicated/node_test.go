@@ -27,7 +27,7 @@ func (silent) Restore(io.Reader) error     { return nil }
 func alone(t *testing.T, test func(*testing.T, *Node)) {
 	synctest.Test(t, func(t *testing.T) {
 		n, err := Start(t.Context(), silent{}, Config{
-			ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("host1"), SegmentBytes: 1 << 16,
+			ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("host1"), SegmentBytes: 1 << 16,
 		})
 		require.NoError(t, err)
 		defer func() { require.NoError(t, n.Close(t.Context())) }()

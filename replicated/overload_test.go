@@ -43,7 +43,7 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 		app := &ticking{}
 		app.keeper = tick.NewKeeper(app, 500*time.Millisecond, func(uint64) string { return "tick" })
 		n, err := Start(t.Context(), app, Config{
-			ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("host1"), SegmentBytes: 1 << 16,
+			ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("host1"), SegmentBytes: 1 << 16,
 		})
 		require.NoError(t, err)
 		_, err = n.Do(t.Context(), "registers the session")
@@ -71,7 +71,7 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 // A goroutine that outlives Close fails a test in virtual time.
 func TestCloseEndsABackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		n := startTalker(t, network)
 		c, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: network.Host("client")})
 		require.NoError(t, err)

@@ -38,7 +38,7 @@ func TestPanicInApplyIsLoggedWithoutALogger(t *testing.T) {
 	log.SetOutput(&logged)
 	synctest.Test(t, func(t *testing.T) {
 		n, err := Start(t.Context(), fragile{}, Config{
-			ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("host1"), SegmentBytes: 1 << 16,
+			ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("host1"), SegmentBytes: 1 << 16,
 		})
 		require.NoError(t, err)
 		_, err = n.Do(t.Context(), "bad")
@@ -51,7 +51,7 @@ func TestPanicInApplyIsLoggedWithoutALogger(t *testing.T) {
 // The test follows "A panic in Apply" in docs/build/replicated.md.
 func TestPanicInApplyIsReportedAndCanBeSkipped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		disk, network := disktest.New(1), transporttest.New(1)
+		disk, network := disktest.New(1), transporttest.NewLocal(1)
 		start := func(app fragile) *Node {
 			n, err := Start(t.Context(), app, Config{ID: 1, Peers: Peers{1: "host1:1"}, Folder: disk.Folder(), Network: network.Host("host1"), SegmentBytes: 1 << 16})
 			require.NoError(t, err)
@@ -97,7 +97,7 @@ func (f fragileBatcher) ApplyBatch(batch []rsm.Call) error {
 // operator who skipped the index in the message would lose one of those.
 func TestPanicInApplyBatchBlamesNoSingleCommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		disk, network := disktest.New(1), transporttest.New(1)
+		disk, network := disktest.New(1), transporttest.NewLocal(1)
 		start := func() *Node {
 			n, err := Start(t.Context(), fragileBatcher{}, Config{
 				ID: 1, Peers: Peers{1: "host1:1"}, Folder: disk.Folder(), Network: network.Host("host1"), SegmentBytes: 1 << 16,

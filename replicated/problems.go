@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +15,9 @@ import (
 // sentence each, without a final period. It returns nil if the node knows of
 // none.
 func (s Status) Problems() []string {
+	if s.Waiting != "" {
+		return []string{s.Waiting} // all else follows from it
+	}
 	var problems []string
 	add := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
 	if s.Paused {
@@ -79,8 +83,11 @@ func (s Status) reasons() string {
 // leaderless annotates a call's error with the reasons why no leader is known,
 // if there is none.
 func (n *Node) leaderless(err error) error {
+	if why := n.waiting(); why != nil && !errors.Is(err, ErrNoCluster) {
+		return fmt.Errorf("%w: %w", err, why)
+	}
 	v := n.views.Current()
-	if v.Leader != 0 {
+	if v.Leader != 0 || errors.Is(err, ErrNoCluster) {
 		return err
 	}
 	s := Status{Joining: n.joining(v), Peers: peerStatus(n.host.Peers())}

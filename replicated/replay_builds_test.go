@@ -139,7 +139,7 @@ func withBuilds(t *testing.T, size int, f func(*testing.T, *builds)) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &builds{
 			t:       t,
-			network: transporttest.New(1),
+			network: transporttest.NewLocal(1),
 			founded: replicated.Peers{},
 			disks:   map[machine.NodeID]*disktest.Disk{},
 			nodes:   map[machine.NodeID]*replicated.Node{},

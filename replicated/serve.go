@@ -4,14 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"net"
-	"slices"
 
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/longpoll"
 	"github.com/tenet-go/tenet/internal/private"
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/guard"
 	"github.com/tenet-go/tenet/replicated/internal/heartbeat"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -59,7 +56,6 @@ func (n *Node) serveClients() {
 		Traces:      n.tracer.Enabled(),
 		Stalled:     n.stalled,
 		DiskStalled: n.diskStalled,
-		Founders:    n.knownFounders,
 		RunLength:   n.runLength,
 	})
 	n.clients = serve.NewServer(n.rt, serve.Config{
@@ -104,14 +100,6 @@ func (n *Node) stalled() bool {
 // diskStalled is heartbeat.Config.DiskStalled.
 func (n *Node) diskStalled() bool {
 	return n.host.Log().Writing > cmp.Or(n.config.StallTimeout, message.MaxSilence/2)
-}
-
-// knownFounders is heartbeat.Config.Founders.
-func (n *Node) knownFounders() message.Founders {
-	initial := n.host.Identity().Nodes
-	known := n.host.Internal(private.Key{}).DirectoryIDs()
-	maps.DeleteFunc(known, func(id machine.NodeID, _ string) bool { return !slices.Contains(initial, id) })
-	return known
 }
 
 // polledNode is a node as a longpoll.Node.

@@ -31,7 +31,7 @@ import (
 // withTalker runs a test with one node. connect opens a raw client connection.
 func withTalker(t *testing.T, test func(t *testing.T, n *Node, network *transporttest.Net, connect func() net.Conn)) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		n := startTalker(t, network)
 		defer func() { require.NoError(t, n.Close(t.Context())) }()
 		test(t, n, network, func() net.Conn {
@@ -143,7 +143,7 @@ func (c *counting) Query(string) string {
 
 func TestResultsForAClientThatDoesNotReadAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		app, network := &counting{}, transporttest.New(1)
+		app, network := &counting{}, transporttest.NewLocal(1)
 		n, err := Start(t.Context(), app, Config{ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: network.Host("host1"), SegmentBytes: 1 << 16})
 		require.NoError(t, err)
 		defer func() { require.NoError(t, n.Close(t.Context())) }()

@@ -40,7 +40,7 @@ func startTalker(t *testing.T, network *transporttest.Net) *Node {
 
 func TestClientThatDoesNotReadIsLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		n := startTalker(t, network)
 		conn, err := transport.Dial(t.Context(), network.Host("client"), "host1:1", "tenet", clientKind(1), nil)
 		require.NoError(t, err)

@@ -64,6 +64,10 @@ func (c Config) of(app rsm.StateMachine) Config {
 func (n *Node) describe(s *Status) {
 	id := n.identity()
 	s.FirstNodes, s.Origin, s.Warnings = slices.Clone(id.Nodes), id.Origin, append(n.host.Problems(), n.roster.Problems()...)
+	s.ClusterID = n.host.Identity().ClusterID
+	if why := n.waiting(); why != nil {
+		s.Waiting = why.Error()
+	}
 	if s.Paused { // which reports the stalled disk already
 		s.Warnings = slices.DeleteFunc(s.Warnings, func(w string) bool { return strings.HasPrefix(w, "a write has waited for the disk") })
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/recovery"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
@@ -66,7 +65,7 @@ func TestTheRecoveryStrategyIsCompared(t *testing.T) {
 		first, second := s.config(1, 1, 2), s.config(2, 1, 2)
 		first.Log, second.Log = recovery.PrimaryBackup.Log(nil), recovery.Chain.Log(nil)
 		one, two := s.start(first), s.start(second)
-		s.awaitProblem(two, 1, "the recovery strategy is")
+		s.requireWaiting(two, "the recovery strategy is")
 		require.NoError(t, two.Close(t.Context()))
 		second.Log = first.Log
 		two = s.start(second)
@@ -88,12 +87,13 @@ func TestOtherLimitsAreRefused(t *testing.T) {
 			first, odd := s.config(1, 1, 2, 3), s.config(3, 1, 2, 3)
 			odd.Limits = other
 			one, two, three := s.start(first), s.start(s.config(2, 1, 2, 3)), s.start(odd)
+			s.requireWaiting(three, name)
+			s.requireWaiting(one, name)
+			s.close(three)
+			odd.Limits = first.Limits
+			three = s.start(odd)
 			s.add(one, "1", "1")
-			s.awaitProblem(three, 1, name)
-			s.awaitProblem(one, 3, transport.OtherSettings.Error())
-			for _, n := range []*replicated.Node{three, two, one} {
-				require.NoError(t, n.Close(t.Context()))
-			}
+			s.close(three, two, one)
 			first.Limits = other
 			_, err := replicated.Start(t.Context(), &sum{}, first)
 			require.ErrorIs(t, err, host.ErrSettings)
@@ -242,10 +242,10 @@ func TestRecoverRefusesAnotherCluster(t *testing.T) {
 		}
 		one, two := cluster()
 		_, twin := cluster()
-		require.ErrorContains(t, replicated.Recover(one, twin), "are of different clusters: the ID of the data directory")
+		require.ErrorContains(t, replicated.Recover(one, twin), "are of different clusters: the cluster ID is")
 		alone := s.config(2, 2)
 		require.NoError(t, s.start(alone).Close(t.Context()))
-		require.ErrorContains(t, replicated.Recover(one, alone), "initial members")
+		require.ErrorContains(t, replicated.Recover(one, alone), "are of different clusters")
 		require.NoError(t, replicated.Recover(two))
 		require.ErrorContains(t, replicated.Recover(one, two), "the origin")
 	})

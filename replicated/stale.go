@@ -70,7 +70,10 @@ func (n *Node) checkLocal(ctx context.Context) error {
 	if err := n.Err(); err != nil {
 		return err
 	}
-	return ctx.Err()
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return n.awaitCluster(ctx)
 }
 
 // explainLocal adds the cause to an error of the applier.

@@ -118,6 +118,10 @@ type Status struct {
 	// either field belong to different clusters.
 	FirstNodes []machine.NodeID `json:"first_nodes,omitempty"`
 	Origin     string           `json:"origin,omitempty"`
+	// ClusterID is host.Identity.ClusterID.
+	ClusterID string `json:"cluster_id,omitempty"`
+	// Waiting is "" unless the node is empty. It then says what to do: see [Init].
+	Waiting string `json:"waiting,omitempty"`
 	// Warnings describes problems with the configuration or the snapshot. The
 	// result of Status.Problems includes these warnings.
 	Warnings []string `json:"warnings,omitempty"`
@@ -279,6 +283,9 @@ func (n *Node) Ready(ctx context.Context) error {
 func (n *Node) takesPart() (Status, error) {
 	if err := n.refusal(); err != nil {
 		return Status{}, err
+	}
+	if err := n.waiting(); err != nil {
+		return Status{}, fmt.Errorf("replicated: node %d is not ready: %w", n.config.ID, err)
 	}
 	s, err := n.Status()
 	if err != nil {

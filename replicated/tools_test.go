@@ -44,7 +44,7 @@ type sums struct {
 }
 
 func inBubble(t *testing.T, f func(*testing.T, sums)) {
-	synctest.Test(t, func(t *testing.T) { f(t, sums{t, transporttest.New(1)}) })
+	synctest.Test(t, func(t *testing.T) { f(t, sums{t, transporttest.NewLocal(1)}) })
 }
 
 func (s sums) config(id machine.NodeID, nodes ...machine.NodeID) replicated.Config {
@@ -77,6 +77,23 @@ func (s sums) add(n *replicated.Node, command, want string) {
 }
 
 // awaitProblem waits until a node says why it has no connection to another one.
+func (s sums) close(nodes ...*replicated.Node) {
+	s.t.Helper()
+	for _, n := range nodes {
+		require.NoError(s.t, n.Close(s.t.Context()))
+	}
+}
+
+// requireWaiting checks that a node stays empty for some seconds, and says why.
+func (s sums) requireWaiting(n *replicated.Node, reason string) {
+	s.t.Helper()
+	ctx, cancel := context.WithTimeout(s.t.Context(), 10*time.Second)
+	defer cancel()
+	_, err := n.Do(ctx, "1")
+	require.ErrorIs(s.t, err, replicated.ErrNoCluster)
+	require.ErrorContains(s.t, err, reason)
+}
+
 func (s sums) awaitProblem(n *replicated.Node, peer machine.NodeID, problem string) {
 	s.t.Helper()
 	var status replicated.Status
@@ -141,11 +158,9 @@ func restoredClusterHasAllAndRefusesTheOldOne(t *testing.T, s sums) {
 		nodes = append(nodes, s.start(c))
 	}
 	s.add(nodes[1], "2", "7")
-	_, err := replicated.Start(t.Context(), &sum{}, s.config(3, 1, 2, 3))
-	require.ErrorContains(t, err, "the origin (a backup or a recovery) is none at node 3")
-	for _, n := range nodes {
-		require.NoError(t, n.Close(t.Context()))
-	}
+	empty := s.start(s.config(3, 1, 2, 3))
+	s.requireWaiting(empty, "nodes [1 2] have data")
+	s.close(append(nodes, empty)...)
 }
 
 func TestDamagedBackupsAreRefused(t *testing.T) { inBubble(t, damagedBackupsAreRefused) }
@@ -210,7 +225,7 @@ func recoverFromTheLossOfAMajority(t *testing.T, s sums) {
 	// A node of the old cluster that comes back does not start.
 	_, err = replicated.Start(t.Context(), &sum{}, configs[2])
 	require.ErrorIs(t, err, host.ErrTwoClusters)
-	require.ErrorContains(t, err, "nodes [1] have the recovered one")
+	require.ErrorContains(t, err, "was restored or recovered")
 	s.add(n, "1", "7")
 	require.NoError(t, n.Close(t.Context()))
 }
@@ -312,7 +327,7 @@ func copyFile(t *testing.T, from, to disk.Folder, name string) {
 }
 
 // The folder is an old copy, from before anything was written.
-func TestALostLogIsReported(t *testing.T) { inBubble(t, lostLog) }
+func TestANodeThatHasLostItsLogDoesNotStart(t *testing.T) { inBubble(t, lostLog) }
 
 func lostLog(t *testing.T, s sums) {
 	configs, nodes := map[machine.NodeID]replicated.Config{}, map[machine.NodeID]*replicated.Node{}
@@ -346,16 +361,11 @@ func lostLog(t *testing.T, s sums) {
 	require.Equal(t, "leader", status.Role)
 	require.Empty(t, status.Problems())
 	require.NoError(t, nodes[lost].Close(t.Context()))
-	nodes[lost] = s.start(c)
-	time.Sleep(10 * time.Second)
-	status, err = nodes[leader].Status()
-	require.NoError(t, err)
-	require.Equal(t, "leader", status.Role)
-	require.Len(t, status.Problems(), 1)
-	require.Contains(t, status.Problems()[0], fmt.Sprintf("node %d has lost acknowledged data", lost))
-	soon, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	require.ErrorContains(t, nodes[lost].Ready(soon), "has applied 0 of")
+	delete(nodes, lost)
+	_, err = replicated.Start(t.Context(), &sum{}, c)
+	require.ErrorIs(t, err, host.ErrRejected)
+	require.ErrorContains(t, err, "old copy")
+	s.add(nodes[leader], "1", "6")
 	for _, n := range nodes {
 		require.NoError(t, n.Close(t.Context()))
 	}

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/private"
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/appversion"
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/session"
@@ -22,18 +20,14 @@ var ErrVersion = appversion.ErrVersion
 // the application (see [rsm.Versioned]). It fails with [ErrVersion] unless all
 // voters and learners have announced such a version. A member that is down counts
 // with the last version that it has announced to this node. If that is too low,
-// DoVersion waits up to two election timeouts for the member to restart. An
-// initial member that has never started is exempt after that wait, if all other
-// voters confirm that they have never met it.
+// DoVersion waits up to two election timeouts for the member to restart.
 //
 // The first successful check activates the version, as [Node.Activate] does, even if
 // the command then fails. From then on, DoVersion costs no more than Do, and a node
 // with a lower version stops instead of applying further entries.
 //
 // A member that is down and has announced no version makes the call wait two
-// election timeouts, and fail. In a cluster that release 3 or an earlier one
-// has founded, no initial member is exempt, because its nodes have stored no
-// record of whom they have met.
+// election timeouts, and fail.
 func (n *Node) DoVersion(ctx context.Context, version uint64, command string) (string, error) {
 	if err := n.versions.Require(ctx, version); err != nil {
 		return "", session.GaveUp(rsm.NotApplied, err)
@@ -43,17 +37,13 @@ func (n *Node) DoVersion(ctx context.Context, version uint64, command string) (s
 
 func (n *Node) newVersionChecker() *appversion.Checker {
 	return appversion.NewChecker(n.rt, appversion.Config{
-		Replicas:    n.comparison,
-		CatchUp:     n.catchUpOnMembers,
-		Propose:     n.proposeOnce,
-		Witness:     n.storesNoState,
-		Founders:    n.initialMembers,
-		NeverJoined: n.host.Internal(private.Key{}).NeverJoined,
-		Stopped:     n.group.Stopped(),
+		Replicas: n.comparison,
+		CatchUp:  n.catchUpOnMembers,
+		Propose:  n.proposeOnce,
+		Witness:  n.storesNoState,
+		Stopped:  n.group.Stopped(),
 	})
 }
-
-func (n *Node) initialMembers() []machine.NodeID { return n.identity().Nodes }
 
 // catchUpOnMembers is catchUp that also works on a witness.
 func (n *Node) catchUpOnMembers(ctx context.Context) error {

@@ -77,7 +77,7 @@ func (p *memoryPlatform) Stop(_ context.Context, name string) error {
 func startInMemory(service rsm.StateMachine) *replicated.Node {
 	node, err := replicated.Start(context.Background(), service, replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "one:7000"}, ElectionTimeout: 100 * time.Millisecond,
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("one"),
 	})
 	if err != nil {
 		log.Panic(err)

@@ -28,7 +28,7 @@ func ExampleResolver() {
 	service := kvclient.NewService()
 	node, err := replicated.Start(ctx, service, replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "one:7000"}, ElectionTimeout: 100 * time.Millisecond,
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("one"),
 	})
 	if err != nil {
 		log.Panic(err)

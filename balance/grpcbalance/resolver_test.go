@@ -46,7 +46,7 @@ var quiet = slog.New(slog.DiscardHandler)
 
 func withRegistry(t *testing.T, story func(*registrySite)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &registrySite{T: t, network: transporttest.New(1)}
+		s := &registrySite{T: t, network: transporttest.NewLocal(1)}
 		service := kvclient.NewService()
 		node, err := replicated.Start(t.Context(), service, replicated.Config{
 			ID: 1, Peers: replicated.Peers{1: "registry:7000"}, Logger: quiet,

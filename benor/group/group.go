@@ -85,6 +85,9 @@ func Start(h *host.Host, c Config) (_ *Decision, err error) {
 func (d *Decision) Propose(ctx context.Context, yes bool) (_ bool, err error) {
 	begun := d.rt.Now()
 	defer func() { d.host.Observe(begun, false, err) }()
+	if err := d.group.AwaitCluster(ctx); err != nil {
+		return false, fmt.Errorf("benor: wait for the decision: %w", outcome.NotApplied(err))
+	}
 	classify := outcome.NotApplied
 	if d.propose(ctx, yes) {
 		classify = outcome.Unknown

@@ -2,6 +2,7 @@ package group_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"testing"
@@ -35,8 +36,9 @@ func open(network *transporttest.Net, id machine.NodeID) *host.Host {
 
 // Two of three nodes decide. The second proposal comes too late.
 func Example() {
-	ctx, network := context.Background(), transporttest.New(1)
+	ctx, network := context.Background(), transporttest.NewLocal(1)
 	hosts := []*host.Host{open(network, 1), open(network, 2)}
+	_ = open(network, 3).Close() // all three create the cluster, and then one is down
 	defer func() { _, _ = hosts[0].Close(), hosts[1].Close() }()
 	var nodes []*group.Decision
 	for _, h := range hosts {
@@ -55,7 +57,9 @@ func Example() {
 
 func TestErrorsWithoutAMajority(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := open(transporttest.New(1), 1)
+		network := transporttest.NewLocal(1)
+		h, second, third := open(network, 1), open(network, 2), open(network, 3)
+		require.NoError(t, errors.Join(second.Close(), third.Close()))
 		defer func() { require.NoError(t, h.Close()) }()
 		_, err := group.Start(h, group.Config{ResendInterval: 5})
 		require.ErrorContains(t, err, "ResendInterval is 5ns")

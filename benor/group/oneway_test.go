@@ -16,7 +16,7 @@ import (
 // not take that silence for a quorum.
 func TestANodeThatNobodyCanDialSaysSo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		var nodes []*group.Decision
 		for id := range machine.NodeID(3) {
 			h := open(network, id+1)

@@ -117,7 +117,7 @@ func runFour(t *testing.T, checkpointBlocks uint32, test func(c *four)) {
 	sched.PollLocks.Store(true)
 	defer sched.PollLocks.Store(false)
 	synctest.Test(t, func(t *testing.T) {
-		c := &four{T: t, network: transporttest.New(1), members: grouptest.Members([]string{"n1:1", "n2:1", "n3:1", "n4:1"}, 1)}
+		c := &four{T: t, network: transporttest.NewLocal(1), members: grouptest.Members([]string{"n1:1", "n2:1", "n3:1", "n4:1"}, 1)}
 		c.members.CheckpointBlocks = checkpointBlocks
 		for id := 1; id <= 4; id++ {
 			c.at[id].disk = disktest.New(uint64(id))

@@ -18,7 +18,7 @@ import (
 // take several snapshots.
 func TestANodeCatchesUpUnderLoadOverASlowLink(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, members := transporttest.New(1), grouptest.Members([]string{"node1:1", "node2:1", "node3:1", "node4:1"}, 1)
+		network, members := transporttest.NewLocal(1), grouptest.Members([]string{"node1:1", "node2:1", "node3:1", "node4:1"}, 1)
 		members.CheckpointBlocks = 4
 		start := func(id int) *group.Node {
 			name := fmt.Sprint("node", id)

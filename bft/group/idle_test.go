@@ -30,7 +30,7 @@ func (n *dialCounter) Dial(ctx context.Context, address string) (net.Conn, error
 
 func TestANodeClosesIdleConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, members := transporttest.New(1), grouptest.Members([]string{"node1:1", "node2:1", "node3:1", "node4:1"}, 1)
+		network, members := transporttest.NewLocal(1), grouptest.Members([]string{"node1:1", "node2:1", "node3:1", "node4:1"}, 1)
 		for id := 1; id <= 4; id++ {
 			node, err := group.Start(&tally{}, group.Config{
 				Members: members, Key: grouptest.Key("node", id), SegmentBytes: 1 << 16,

@@ -25,7 +25,7 @@ kv/cluster, they operate the whole store: see docs/operate/cluster.md.`,
 	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair(), newNodeForget())
 	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer(), newNodeVerify())
 	command.AddCommand(newNodeSplit(), newNodeMerge(), newNodeMove(), newNodeLog(), newNodeDetach(), newNodeCompact(), newNodeUnblock())
-	command.AddCommand(newNodeActivate(), newNodeFinalize())
+	command.AddCommand(newNodeInit(), newNodeActivate(), newNodeFinalize())
 	return command
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/replicated"
@@ -115,7 +116,7 @@ func checkAllResponded(answers []nodeStatus) error {
 
 // checkOneCluster returns an error if the nodes are of different clusters.
 func checkOneCluster(answers []nodeStatus) error {
-	answers = slices.DeleteFunc(slices.Clone(answers), func(a nodeStatus) bool { return a.Status == nil })
+	answers = slices.DeleteFunc(slices.Clone(answers), func(a nodeStatus) bool { return a.Status == nil || a.Status.Waiting != "" })
 	for i, a := range answers {
 		for _, b := range answers[:i] {
 			s, t := b.Status, a.Status
@@ -125,6 +126,8 @@ func checkOneCluster(answers []nodeStatus) error {
 				return fmt.Errorf("%s belong to two clusters, with the initial members %v and %v: stop the wrong one", both, s.FirstNodes, t.FirstNodes)
 			case s.Origin != t.Origin:
 				return fmt.Errorf("%s belong to two clusters, created from different backups or recoveries: stop the wrong one", both)
+			case clusterid.Differ(s.ClusterID, t.ClusterID):
+				return fmt.Errorf("%s belong to two clusters, with the IDs %q and %q: stop the wrong one", both, s.ClusterID, t.ClusterID)
 			case s.Role != "leader" || t.Role != "leader":
 			case s.ID == t.ID && ownAddress(s) != ownAddress(t): // one node may be listed twice
 				return fmt.Errorf("%s are leaders of two different clusters: stop the wrong one", both)

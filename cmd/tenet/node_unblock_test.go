@@ -25,7 +25,7 @@ func TestNodeUnblock(t *testing.T) {
 	refuses("rivals --yes", "stop the node first")
 	require.NoError(t, n.Close(t.Context()))
 	refuses("rivals --yes", "was not stopped for another cluster")
-	refuses("everything --yes", "expected one of rivals, wiped")
+	refuses("everything --yes", "expected one of rivals, overtaken")
 
 	rival, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

@@ -16,9 +16,10 @@ import (
 // Three nodes count likes. Disks and network are simulated here: with Dir
 // instead of Folder and Network, the same code runs on real ones.
 func Example() {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	peers := map[machine.NodeID]string{1: "one:7000", 2: "two:7000", 3: "three:7000"}
 	all := make(chan machine.NodeID, 3)
+	counters := map[machine.NodeID]*group.Counter{}
 	for id, name := range map[machine.NodeID]string{1: "one", 2: "two", 3: "three"} {
 		h, err := host.Open(host.Config{
 			ID: id, Cluster: "likes", Listen: peers[id], Peers: peers, Folder: disktest.New(uint64(id)).Folder(), Network: network.Host(name),
@@ -36,10 +37,13 @@ func Example() {
 			fmt.Println(err)
 			return
 		}
+		counters[id] = likes
+		defer func() { _ = h.Close() }() //nolint:gocritic // the nodes run until the example ends
+	}
+	for id, likes := range counters { // the cluster exists once all its nodes run
 		if err := likes.Add(context.Background(), int64(id)); err != nil {
 			fmt.Println(err)
 		}
-		defer func() { _ = h.Close() }() //nolint:gocritic // the nodes run until the example ends
 	}
 	fmt.Println((<-all)+(<-all)+(<-all) == 6, "all nodes have the same value")
 	// Output:

@@ -205,7 +205,10 @@ func (c *Counter) Retired(ctx context.Context) (handed bool, err error) {
 // look calls f with the machine between two steps and returns the result.
 func look[T any](ctx context.Context, g *host.Group, f func(n *counter.Node) T) (none T, err error) {
 	var found T // not read after an error: f may still be called
-	if err := g.Look(ctx, func(m machine.Machine) { found = f(m.(*counter.Node)) }); errors.Is(err, host.ErrClosed) {
+	if err = g.AwaitCluster(ctx); err == nil {
+		err = g.Look(ctx, func(m machine.Machine) { found = f(m.(*counter.Node)) })
+	}
+	if errors.Is(err, host.ErrClosed) {
 		return none, fmt.Errorf("counter: the counter is closed: %w", err)
 	} else if err != nil {
 		return none, err

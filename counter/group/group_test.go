@@ -29,7 +29,7 @@ func name(id machine.NodeID) string { return fmt.Sprintf("node%d", id) }
 
 func newCluster(t *testing.T, c group.Config) *cluster {
 	t.Helper()
-	s := &cluster{transporttest.New(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*host.Host{}, map[machine.NodeID]*group.Counter{}}
+	s := &cluster{transporttest.NewLocal(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*host.Host{}, map[machine.NodeID]*group.Counter{}}
 	for id := machine.NodeID(1); id <= 3; id++ {
 		s.disks[id] = disktest.New(uint64(id))
 		s.start(t, id, c)

@@ -65,7 +65,6 @@ spec:
           args:
             - --name=$(POD_NAME)
             - --founders=counter-0,counter-1,counter-2
-            - --join-only=false # set it to true once the pods are ready
             - --seeds=counter-peers.$(POD_NAMESPACE).svc:7000
             - --advertise=$(POD_IP):7000
             - --listen=:7000
@@ -84,7 +83,7 @@ spec:
           ports:
             - {name: client, containerPort: 8080}
             - {name: peer, containerPort: 7000}
-          startupProbe: # an empty node responds once it has founded or found its cluster
+          startupProbe: # an empty node responds once "tenet node init" has created its cluster, or it has joined one
             httpGet: {path: /node/live, port: client}
             periodSeconds: 2
             failureThreshold: 1800

@@ -66,7 +66,6 @@ spec:
             - serve
             - --name=$(POD_NAME)
             - --founders=tenet-kv-0,tenet-kv-1,tenet-kv-2
-            - --join-only=false # set it to true once the pods are ready
             - --seeds=tenet-kv-peers.$(POD_NAMESPACE).svc:2380
             - --advertise=$(POD_IP):2380
             - --listen=:2380
@@ -91,7 +90,7 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: monitor, containerPort: 2381}
-          startupProbe: # an empty node responds once it has founded or found its cluster
+          startupProbe: # an empty node responds once "tenet node init" has created its cluster, or it has joined one
             httpGet: {path: /live, port: monitor}
             periodSeconds: 2
             failureThreshold: 1800

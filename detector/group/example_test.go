@@ -5,15 +5,17 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/tenet-go/tenet"
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/internal/loopback"
+	"github.com/tenet-go/tenet/machine"
 )
 
-// Member 1 watches member 2, which never starts.
+// Member 1 watches member 2, which crashes.
 func Example() {
 	dir, err := os.MkdirTemp("", "detector")
 	if err != nil {
@@ -26,14 +28,22 @@ func Example() {
 	}
 	ctx := context.Background()
 
-	node := tenet.Config{ID: 1, Dir: dir, Peers: tenet.Peers{1: addresses[0], 2: addresses[1]}}
-	d, err := tenet.StartDetector(ctx, node, detector.Config{Interval: 50 * time.Millisecond})
-	if err != nil {
+	peers := tenet.Peers{1: addresses[0], 2: addresses[1]}
+	start := func(id machine.NodeID) *group.Detector {
+		node := tenet.Config{ID: id, Dir: filepath.Join(dir, fmt.Sprint(id)), Peers: peers}
+		d, err := tenet.StartDetector(ctx, node, detector.Config{Interval: 50 * time.Millisecond})
+		if err != nil {
+			log.Panic(err)
+		}
+		return d
+	}
+	d, other := start(1), start(2)
+	if err := other.Close(); err != nil {
 		log.Panic(err)
 	}
 	for change := range d.Changes(ctx) {
-		fmt.Println(change)
 		if change.Status == detector.Dead {
+			fmt.Println(change)
 			break
 		}
 	}
@@ -41,7 +51,6 @@ func Example() {
 		log.Panic(err)
 	}
 	// Output:
-	// 2 is suspect in 1.0
 	// 2 is dead in 1.0
 }
 

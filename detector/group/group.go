@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/detector/quality"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -144,6 +145,9 @@ func (d *Detector) Address(id machine.NodeID) string { return d.host.AddressOf(i
 // Members returns this member's view of all members, including itself, sorted
 // by ID. It fails with [ErrClosed] or the context's error.
 func (d *Detector) Members(ctx context.Context) ([]detector.Member, error) {
+	if err := d.group.AwaitCluster(ctx); err != nil {
+		return nil, d.closed(err)
+	}
 	var members []detector.Member
 	if err := d.group.Look(ctx, func(m machine.Machine) { members = m.(detector.Node).Members() }); err != nil {
 		return nil, d.closed(err)
@@ -194,6 +198,9 @@ func (d *Detector) Quality() quality.Quality {
 // Leave announces this member's departure, and closes the member. If ctx is
 // done first, the others will declare the member dead instead.
 func (d *Detector) Leave(ctx context.Context) error {
+	if d.host.Internal(private.Key{}).Waiting() != nil {
+		return d.Close() // no other member knows this one
+	}
 	// A member that is still starting rejects the request, and leaves silently.
 	if call, err := d.runner.Start(host.Request{Op: detector.Leave{}}); err == nil {
 		if _, err := call.Wait(ctx); errors.Is(err, machine.ErrUnknown) {

@@ -35,7 +35,7 @@ type cluster struct {
 func start(t *testing.T, c detector.Config) *cluster { return startGroup(t, c, false) }
 
 func startGroup(t *testing.T, c detector.Config, open bool) *cluster {
-	all := &cluster{t, transporttest.New(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*group.Detector{}, c, open}
+	all := &cluster{t, transporttest.NewLocal(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*group.Detector{}, c, open}
 	for id := range peers {
 		all.disks[id] = disktest.New(uint64(id))
 		all.join(id)
@@ -136,9 +136,11 @@ func TestALostMemberIsReplaced(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		require.NoError(t, c.members[3].Close())
 		c.disks[3] = disktest.New(33)
-		_, err := group.Join(group.Config{ID: 3, Peers: map[machine.NodeID]string{1: "node1:1", 3: "node3:1"}, Folder: c.disks[3].Folder(), Network: c.network.Host("node3")})
-		require.ErrorContains(t, err, "already used this node ID")
+		wiped, err := group.Join(group.Config{ID: 3, Peers: map[machine.NodeID]string{1: "node1:1", 3: "node3:1"}, Folder: c.disks[3].Folder(), Network: c.network.Host("node3")})
+		require.NoError(t, err)
 		time.Sleep(time.Minute)
+		require.Contains(t, wiped.Health(t.Context()).Problems[0], "already used this node ID")
+		require.NoError(t, wiped.Close())
 		require.Equal(t, detector.Dead, c.thinks(1, 3).Status)
 
 		others := map[machine.NodeID]string{1: "node1:1", 2: "node2:1", 4: "node4:1"}

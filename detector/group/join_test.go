@@ -25,7 +25,7 @@ var heartbeats = detector.Config{Heartbeats: estimate.Fixed{Timeout: 3 * time.Se
 
 // startSeeded starts members that know only member 1, as their seed.
 func startSeeded(t *testing.T, config detector.Config, size machine.NodeID) *cluster {
-	c := &cluster{t, transporttest.New(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*group.Detector{}, config, true}
+	c := &cluster{t, transporttest.NewLocal(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*group.Detector{}, config, true}
 	t.Cleanup(c.close)
 	for id := machine.NodeID(1); id <= size; id++ {
 		require.NoError(t, c.rejoin(id))

@@ -54,7 +54,7 @@ type service struct {
 }
 
 func run(ctx context.Context, strategy recovery.Strategy, out io.Writer) (err error) {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	s := &service{out: out, dead: map[machine.NodeID]bool{}, policy: scale.New(40, 2, 3)} // 40 requests a second for each machine
 	defer s.close()
 	for id := range machine.NodeID(3) {

@@ -23,7 +23,7 @@ import (
 func TestShop(t *testing.T) { synctest.Test(t, testShop) }
 
 func testShop(t *testing.T) {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	var nodes []*group.Counters
 	for id := range machine.NodeID(3) {
 		n, err := tenet.StartCounters(t.Context(), tenet.Config{

@@ -21,7 +21,7 @@ import (
 func TestErrorBound(t *testing.T) { synctest.Test(t, testErrorBound) }
 
 func testErrorBound(t *testing.T) {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	var nodes []*group.Counters
 	for id := range machine.NodeID(3) {
 		n, err := tenet.StartCounters(t.Context(), tenet.Config{

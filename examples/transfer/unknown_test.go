@@ -127,7 +127,7 @@ func TestARequestIDMakesARetrySafeOnASlowDisk(t *testing.T) {
 // The first attempt is aborted by the nodes that take over.
 func TestARequestIDMakesARetrySafeAfterALeaderChange(t *testing.T) {
 	inBothOrders(t, func(b *bank) {
-		network, peers := transporttest.New(1), replicated.Peers{1: "n1:1", 2: "n2:1", 3: "n3:1"}
+		network, peers := transporttest.NewLocal(1), replicated.Peers{1: "n1:1", 2: "n2:1", 3: "n3:1"}
 		nodes := map[machine.NodeID]*sqltx.Manager{}
 		for _, id := range peers.IDs() {
 			config := b.config("")

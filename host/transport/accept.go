@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -54,29 +55,7 @@ func (t *Transport) welcome(raw net.Conn) {
 	}
 	version, refused := t.judge(conn, theirs, t.offerOn(raw, theirs.purpose), isNode)
 	if refused != nil {
-		t.refusals.report(t.config.Logger, host, theirs.from, refused)
-		response := t.response(theirs, 0, refused)
-		seeksThisNode := isNode && theirs.to == t.config.Self
-		rival := seeksThisNode && refused.Reason.showsOtherCluster()
-		if rival {
-			response.introduction = t.introduction(theirs.from)
-		}
-		response.write(conn) //nolint:errcheck // the connection ends anyway
-		if rival {
-			t.introduce(theirs)
-			t.config.Refused(theirs.from, theirs.address)
-		}
-		if isNode && refused.Reason == NoCommonVersion {
-			t.reportIncompatible(theirs, refused)
-		}
-		if seeksThisNode && refused.Reason == NoCommonVersion {
-			t.config.Refused(theirs.from, theirs.address)
-		}
-		// The origins are compared first, and so can hide the other node ID.
-		mistaken := refused.Reason == OtherNode || refused.Reason == OtherOrigin && theirs.to != t.config.Self
-		if isNode && mistaken {
-			t.reportMistake(theirs)
-		}
+		t.reject(conn, host, theirs, refused, isNode)
 		return
 	}
 	if theirs.purpose == forClient {
@@ -98,6 +77,23 @@ func (t *Transport) welcome(raw net.Conn) {
 		t.config.Logger.Debug("transport: a connection ended", "node", theirs.from, "error", err)
 	}
 	if theirs.purpose == forMessages && t.rt.Since(began) < t.config.KeepAlive {
+		t.config.Refused(theirs.from, theirs.address)
+	}
+}
+
+// reject sends a refusal, and tells the handler about a node that may be of another cluster.
+func (t *Transport) reject(conn net.Conn, host string, theirs *hello, refused *RefusedError, isNode bool) {
+	if refused.Reason != NoCluster { // the node logs that itself
+		t.refusals.report(t.config.Logger, host, theirs.from, refused)
+	}
+	t.answer(conn, theirs, 0, refused) //nolint:errcheck // the connection ends anyway
+	if !isNode {
+		return
+	}
+	if refused.Reason == NoCommonVersion {
+		t.reportIncompatible(theirs, refused)
+	}
+	if theirs.purpose != forClient && refused.Reason.mayShowOtherCluster() {
 		t.config.Refused(theirs.from, theirs.address)
 	}
 }
@@ -136,7 +132,8 @@ func (t *Transport) answer(conn net.Conn, to *hello, version uint16, refused *Re
 
 // response returns the response to a hello.
 func (t *Transport) response(to *hello, version uint16, refused *RefusedError) *hello {
-	h := &hello{versions: t.versions, from: t.config.Self, to: to.from, folder: t.config.Folder, cluster: t.config.Cluster, origin: t.config.Origin, version: version}
+	h := &hello{versions: t.versions, from: t.config.Self, to: to.from, folder: t.config.Folder, cluster: t.config.Cluster, version: version}
+	t.describeCluster(h, to)
 	if refused != nil {
 		h.refusal, h.text = refused.Reason, refused.Detail
 	}
@@ -147,6 +144,7 @@ func (t *Transport) response(to *hello, version uint16, refused *RefusedError) *
 func (t *Transport) judge(conn net.Conn, h *hello, offered versions, isNode bool) (version uint16, refused *RefusedError) {
 	wrongRole := t.config.TLS.require(conn, t.config.Cluster, t.config.roleFor(h))
 	version, ok := offered.common(h.versions)
+	waiting := t.refuseWhileWaiting(h)
 	switch {
 	case h.cluster != t.config.Cluster:
 		return 0, refuse(OtherCluster, "node %d belongs to cluster %q, but the connecting program to %q", t.config.Self, t.config.Cluster, h.cluster)
@@ -154,10 +152,14 @@ func (t *Transport) judge(conn net.Conn, h *hello, offered versions, isNode bool
 		return 0, wrongRole
 	case !ok: // after the name and the role, so that this refusal is never about a stranger
 		return 0, t.refuseVersions(h, offered)
+	case waiting != nil:
+		return 0, waiting
 	case h.purpose == forClient:
 		return version, nil
 	case h.origin != t.config.Origin:
 		return 0, refuseOrigin(t.config.Self, t.config.Origin, h.from, h.origin)
+	case clusterid.Differ(h.clusterID, t.clusterID()):
+		return 0, refuseClusterID(t.config.Self, t.clusterID(), h.from, h.clusterID)
 	case h.to != t.config.Self:
 		return 0, refuse(OtherNode, "node %d dialed node %d, but reached node %d", h.from, h.to, t.config.Self)
 	case h.purpose >= purposes || h.purpose == forExpress && h.from > h.to:

@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 )
@@ -76,6 +77,8 @@ func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Con
 		return nil, nil, refuseCluster(theirs.cluster, ours.cluster)
 	case ours.purpose != forClient && theirs.origin != ours.origin:
 		return nil, nil, refuseOrigin(theirs.from, theirs.origin, ours.from, ours.origin)
+	case ours.purpose != forClient && clusterid.Differ(theirs.clusterID, ours.clusterID):
+		return nil, nil, refuseClusterID(theirs.from, theirs.clusterID, ours.from, ours.clusterID)
 	case ours.purpose != forClient && theirs.from != ours.to:
 		return nil, nil, refuse(OtherNode, "reached node %d at this address, expected node %d", theirs.from, ours.to)
 	}

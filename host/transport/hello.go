@@ -38,8 +38,9 @@ type hello struct {
 	// expects is the hexadecimal directory ID with which the node that connects knows
 	// the other, or "".
 	expects string
-	// introduction is the text of an introducer.
-	introduction string
+	// unused holds the place of a text that release 7 may send.
+	unused    string
+	clusterID string
 
 	version uint16
 	refusal Reason
@@ -67,7 +68,7 @@ func (h *hello) write(w io.Writer) error {
 	b = append(b, h.folder[:]...)
 	b = binary.LittleEndian.AppendUint16(b, h.version)
 	b = append(b, byte(h.refusal))
-	for _, s := range []string{h.cluster, h.kind, h.text, h.origin, h.settings, h.address, h.shared, h.expects, h.introduction} {
+	for _, s := range []string{h.cluster, h.kind, h.text, h.origin, h.settings, h.address, h.shared, h.expects, h.unused, h.clusterID} {
 		s = s[:min(len(s), maxName)]
 		b = append(binary.LittleEndian.AppendUint16(b, uint16(len(s))), s...)
 	}
@@ -129,10 +130,10 @@ func decodeHello(b []byte) (*hello, error) {
 		refusal:  Reason(b[31]),
 	}
 	b = b[helloFixed:]
-	for _, s := range []*string{&h.cluster, &h.kind, &h.text, &h.origin, &h.settings, &h.address, &h.shared, &h.expects, &h.introduction} {
+	for _, s := range []*string{&h.cluster, &h.kind, &h.text, &h.origin, &h.settings, &h.address, &h.shared, &h.expects, &h.unused, &h.clusterID} {
 		// The hello of an old release ends early. It is decoded so that its refusal
 		// can give the reason, and because a Guard accepts it.
-		if len(b) == 0 && (s == &h.settings || s == &h.shared || s == &h.expects || s == &h.introduction) {
+		if len(b) == 0 && (s == &h.settings || s == &h.shared || s == &h.expects || s == &h.unused || s == &h.clusterID) {
 			break
 		}
 		if len(b) < 2 || len(b)-2 < int(binary.LittleEndian.Uint16(b)) {

@@ -42,7 +42,6 @@ type peer struct {
 	messagesUp, expressUp atomic.Bool
 	// inboundUp is true while the peer's connection for messages is open.
 	inboundUp atomic.Bool
-	sighting  sighting
 
 	mu      sync.Mutex
 	folder  [16]byte // of the process at the other end of open connections
@@ -81,7 +80,6 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 		parts:    newPartQueue(t.rt, t.config.QueueBytes, t.config.Logger),
 		express:  newQueue(t.rt, t.expressLimit()),
 		stats:    PeerStats{Since: t.rt.Now()},
-		sighting: sighting{epoch: t.rt.Now()},
 		random:   rand.New(rand.NewPCG(seed, uint64(t.config.Self)<<32|uint64(id))),
 	}
 	p.senders[forMessages].from, p.senders[forParts].from, p.senders[forExpress].from = p.messages, p.parts, p.express
@@ -176,6 +174,10 @@ func (p *peer) pause(why purpose, d time.Duration) {
 
 // connect makes a connection, and uses it until it breaks.
 func (p *peer) connect(why purpose, from source, address string) error {
+	if err := p.t.awaitCluster(); err != nil {
+		from.discard()
+		return noResponse{err}
+	}
 	if address == "" {
 		from.discard()
 		return noResponse{errors.New("its address is not known")}
@@ -195,10 +197,8 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	conn, answer, err := p.greet(ctx, raw, why)
 	if err != nil {
 		from.discard()
-		if answer != nil && answer.from == p.id && answer.refusal.showsOtherCluster() {
-			p.t.introduce(answer)
-		}
-		if errors.Is(err, context.DeadlineExceeded) {
+		// An empty node is like one that has not started yet.
+		if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, NoCluster) {
 			return noResponse{err}
 		}
 		return explainHangUp(ctx, p.t.config.Network, address, p.t.config.TLS.forDialed(raw), err)
@@ -233,9 +233,6 @@ func (p *peer) connect(why purpose, from source, address string) error {
 		p.need(forExpress)
 	}
 	s := p.t.newStream(conn)
-	if why == forMessages {
-		s.sighting = &p.sighting
-	}
 	if why == forExpress {
 		defer p.openExpress()()
 		handle = func(b []byte) error { return p.t.message(p.id, b) }
@@ -288,7 +285,7 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, 
 	return greet(ctx, raw, c.TLS, &hello{
 		versions: p.t.offerOn(raw, why), purpose: why, from: c.Self, to: p.id, folder: c.Folder, cluster: c.Cluster, origin: c.Origin,
 		settings: c.Settings, shared: c.Shared, address: p.t.lookUp(c.Self), expects: expects,
-		introduction: p.t.introduction(p.id),
+		clusterID: p.t.clusterID(),
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -44,7 +45,17 @@ const (
 	// WrongRole means that the certificate lacks the required role. See
 	// [TLS.Roles].
 	WrongRole
+	// OtherClusterID means that the nodes are of two clusters with one name.
+	OtherClusterID
+	// NoCluster means that the node is empty, and waits for its cluster.
+	NoCluster
 )
+
+// mayShowOtherCluster reports whether a peer may have been refused because it belongs to
+// another cluster with the same name.
+func (r Reason) mayShowOtherCluster() bool {
+	return slices.Contains([]Reason{NoCommonVersion, OtherNode, OtherOrigin, OtherSettings, OtherClusterID, NoCluster}, r)
+}
 
 func (r Reason) Error() string {
 	switch r {
@@ -70,6 +81,10 @@ func (r Reason) Error() string {
 		return "other settings"
 	case WrongRole:
 		return "a certificate without the needed role"
+	case OtherClusterID:
+		return "another cluster with the same name"
+	case NoCluster:
+		return "an empty node"
 	}
 	return fmt.Sprintf("reason %d", uint8(r))
 }

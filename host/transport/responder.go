@@ -16,6 +16,10 @@ type Responder struct {
 	Node   machine.NodeID
 	Folder [16]byte
 	Origin string
+	// ClusterID is "" if the node has none yet. Waiting is "" unless the node is empty, and
+	// then has its explanation.
+	ClusterID string
+	Waiting   string
 	// Version is the protocol version of the connection.
 	Version uint16
 }
@@ -43,7 +47,14 @@ func DialResponder(
 		err = explainHangUp(ctx, network, address, tls.forDialed(raw), err)
 		return nil, Responder{}, fmt.Errorf("transport: connecting to %s: %w", address, err)
 	}
-	return conn, Responder{Node: theirs.from, Folder: theirs.folder, Origin: theirs.origin, Version: theirs.version}, nil
+	return conn, Responder{
+		Node:      theirs.from,
+		Folder:    theirs.folder,
+		Origin:    theirs.origin,
+		ClusterID: theirs.clusterID,
+		Waiting:   theirs.text,
+		Version:   theirs.version,
+	}, nil
 }
 
 // ClientVersion is for package host. It returns the protocol version of a connection

@@ -21,8 +21,6 @@ type stream struct {
 	// and the other end has receipts.
 	window   *window
 	receipts *receipts
-	// sighting is nil except on the connection that carries this node's messages.
-	sighting *sighting
 }
 
 func (t *Transport) newStream(conn net.Conn) stream {
@@ -34,10 +32,7 @@ func (s stream) Scheduler() *sched.Scheduler { return s.rt }
 
 // Read fails if nothing comes for too long.
 func (s stream) Read(b []byte) (int, error) {
-	// The handshake or the last read has just brought bytes.
-	now := s.rt.Now()
-	s.sighting.record(now)
-	if err := s.SetReadDeadline(now.Add(s.silence)); err != nil {
+	if err := s.SetReadDeadline(s.rt.Now().Add(s.silence)); err != nil {
 		return 0, err
 	}
 	n, err := s.Conn.Read(b)

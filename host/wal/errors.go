@@ -8,6 +8,9 @@ import (
 // ErrClosed is the error of a log that was closed.
 var ErrClosed = errors.New("wal: the log is closed")
 
+// ErrEnd comes with a DamageError that Options.Truncate would prevent.
+var ErrEnd = errors.New("only the end of the log is corrupt")
+
 // DamageError reports that durable data is corrupt or missing. The log does not
 // open, because other nodes may rely on the lost records.
 type DamageError struct {

@@ -230,12 +230,23 @@ func (c *scanner) checkMark(truncate bool) error {
 		return &DamageError{segmentName(first - 1), 0, fmt.Sprintf("the file is missing, and the log begins in %s", segmentName(m.oldest))}
 	case m.newest > last:
 		return &DamageError{segmentName(last + 1), 0, fmt.Sprintf("the file is missing, and the log had reached %s", segmentName(m.newest))}
-	case m.durable > c.reach && truncate && !c.endsInStage() && m.newest <= c.end.segment()+1: // resetSlots reaches no further
-		c.corrupt, c.truncated = true, true
-		c.notes = append(c.notes, fmt.Sprintf("the frames from %s on were durable up to at least %s, are corrupt, and were dropped", c.place(c.reach), c.place(m.durable)))
 	case m.durable > c.reach:
-		return c.damage(c.reach, "the valid frames end here, and the log was durable up to "+c.place(m.durable))
+		return c.dropEnd(m, truncate)
 	}
+	return nil
+}
+
+// dropEnd handles a log whose valid frames end before a mark.
+func (c *scanner) dropEnd(m mark, truncate bool) error {
+	damage := c.damage(c.reach, "the valid frames end here, and the log was durable up to "+c.place(m.durable))
+	if c.endsInStage() || m.newest > c.end.segment()+1 { // resetSlots reaches no further
+		return damage
+	}
+	if !truncate {
+		return fmt.Errorf("%w: %w", ErrEnd, damage)
+	}
+	c.corrupt, c.truncated = true, true
+	c.notes = append(c.notes, fmt.Sprintf("the frames from %s on were durable up to at least %s, are corrupt, and were dropped", c.place(c.reach), c.place(m.durable)))
 	return nil
 }
 

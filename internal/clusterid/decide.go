@@ -3,7 +3,6 @@ package clusterid
 import (
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/tenet-go/tenet/machine"
 )
@@ -13,9 +12,11 @@ var (
 	ErrTwoClusters = errors.New("two clusters have the same name")
 	// ErrRejected is host.ErrRejected.
 	ErrRejected = errors.New("rejected by its peers")
-	// ErrUsedID means that a node on an empty data directory does not start, because
+	// ErrUsedID means that a node on an empty data directory does not serve, because
 	// its peers have known its node ID with another directory.
 	ErrUsedID = errors.New("the cluster has already used this node ID")
+	// ErrNoInit means that an init must not create a cluster, and need not be repeated.
+	ErrNoInit = errors.New("no cluster can be created")
 )
 
 // Action is what a node does next.
@@ -29,11 +30,8 @@ const (
 	Wait
 	// Found starts as an initial member.
 	Found
-	// Join starts as a node that needs an admission.
+	// Join starts as a node of the cluster of some peers.
 	Join
-	// Withdraw goes on, but sets Report.Withdrawn, and then repeats the survey. Any other
-	// action clears that flag.
-	Withdraw
 	// Stop ends the node, or fails its start. Its data stays in place.
 	Stop
 	// SetAside renames the node's files. It then starts as an empty node.
@@ -56,7 +54,9 @@ const (
 	// takes the identity of its peers.
 	Opening
 	Joining
-	// Running is that of a host that listens.
+	// Waiting is that of a host that listens, but has no cluster.
+	Waiting
+	// Running is that of a host that listens, and has a cluster.
 	Running
 	// Arriving is that of a named node whose host listens, but runs no group yet.
 	Arriving
@@ -70,8 +70,12 @@ type Facts struct {
 	// Self is the node's own report, as it was before the survey began.
 	Self Report
 
-	// These are the settings of the same names in host.Config and replicated.Naming.
-	Named, Dynamic, MembersChange, JoinOnly bool
+	// These are the settings of the same names in host.Config.
+	Dynamic, MembersChange bool
+	// SelfCreates means that the node needs no command to create a cluster. Accepted is
+	// the Decision.Proposal that a command has accepted before the survey, or "".
+	SelfCreates bool
+	Accepted    string
 	// Seeds is the number of places for which the seeds stand. A node that responds at
 	// several addresses is one place. SelfSeeded means that this node is among them.
 	Seeds      int
@@ -80,17 +84,12 @@ type Facts struct {
 	// of the seeds that it had then, unless its only seed was and is its own address.
 	Moved bool
 
-	// Blind means that no lookup of a seed has had an answer, and no node has responded.
-	Blind bool
 	// Mute has the addresses that have accepted a connection, but sent no report.
 	Mute []string
 	// Incompatible is the refusal of a node with this cluster's name that shares no
 	// protocol version with this one, or nil. Such a node sends no report, but may have
-	// the cluster's data. A host also lists these nodes, in IncompatibleNodes.
-	Incompatible      error
-	IncompatibleNodes []Report
-	// Patient means that the node has looked for others long enough to start alone.
-	Patient bool
+	// the cluster's data.
+	Incompatible error
 	// Removed means that the node's removal is committed, and Outdated that its data
 	// directory is known to be an old copy.
 	Removed, Outdated bool
@@ -99,29 +98,22 @@ type Facts struct {
 	// Deliverable means that the node can hand over one of them.
 	Unconfirmed []uint64
 	Deliverable bool
-	// Yielded means that the host has stored YieldedTo.
-	Yielded bool
 	// Log is nil if it is not available.
 	Log *Log
 
-	// Empty means that the host's data directory has no identity yet, and Founding that
-	// the host is a lone founder that has not run a group yet.
-	Empty, Founding bool
-	// Created is the earliest time at which the data directory may have been created.
-	// It is zero if that is unknown.
-	Created time.Time
+	// Empty means that the host's data directory has no identity yet.
+	Empty bool
 	// Members are the nodes of this node's cluster, including itself. Presumed means that
 	// no group has listed them yet, so some may have left long ago.
 	Members  []machine.NodeID
 	Presumed bool
 	// CopyOf is the address at which the original of this data directory has run, or "".
 	CopyOf string
-	// Wiped means that the nodes of YieldedTo have shown that this one was their member
-	// until it lost its disk.
-	Wiped bool
-	// RejectedBy and YieldedTo have the nodes that have stopped this one before, with
-	// ErrRejected and otherwise. Only the IDs and addresses are set.
-	RejectedBy, YieldedTo []Report
+	// RejectedBy has the nodes that have stopped this one before, with ErrRejected. Only
+	// the IDs and addresses are set.
+	RejectedBy []Report
+	// Displaced means that the node has stored a DisplacedBy.
+	Displaced bool
 }
 
 // Log is the evidence by which nodes detect an old copy of a disk.
@@ -144,23 +136,22 @@ type Decision struct {
 	Reason error
 	// Peers are the nodes with which to found or join a cluster.
 	Peers []Report
-	// Notify are nodes of other clusters with which the node leaves its report, since it
-	// may be gone before they can ask for it.
-	Notify []Report
+	// Proposal is the ID of the cluster that a command may create now, or "".
+	Proposal string
 
 	// The node stores each of the following that is not zero, before it acts. They
-	// become the facts of the same names. A report without an address stands for the
-	// node at the configured one.
-	Met                   Cluster
-	Proposal              []machine.NodeID
-	Outdated              bool
-	CopyOf                string
-	Wiped                 bool
-	RejectedBy, YieldedTo []Report
+	// become the facts of the same names. Met is the cluster that it founds, joins, or
+	// has found to exist.
+	Met        Cluster
+	Outdated   bool
+	CopyOf     string
+	RejectedBy []Report
+	// DisplacedBy are the nodes of another cluster for which this one stops for good.
+	DisplacedBy []Report
 }
 
 // Decide returns what a node does, given the reports of one survey, sorted by node ID.
-// No decision may use the reports of an earlier survey, unless they are marked as stale.
+// No decision may use the reports of an earlier survey.
 func Decide(facts Facts, survey []Report) Decision {
 	v := view{Facts: facts, reports: survey}
 	switch v.Stage {
@@ -168,10 +159,15 @@ func Decide(facts Facts, survey []Report) Decision {
 		return v.enter()
 	case Joining:
 		return v.join()
+	case Waiting:
+		return v.awaitCluster()
 	case Arriving:
 		return v.arrive()
 	case Replicating:
 		return v.checkLog()
+	}
+	if v.Empty {
+		return v.startAtOnce()
 	}
 	return v.admit()
 }

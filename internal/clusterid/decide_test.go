@@ -1,10 +1,10 @@
 package clusterid_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -35,14 +35,18 @@ func (s *situation) each(change func(*clusterid.Report)) {
 	}
 }
 
+func (s situation) decide() clusterid.Decision {
+	slices.SortFunc(s.reports, compareReports)
+	return clusterid.Decide(s.Facts, s.reports)
+}
+
 func checkRules(t *testing.T, base func() situation, rules []rule) {
 	t.Helper()
 	for _, r := range rules {
 		t.Run(r.name, func(t *testing.T) {
 			s := base()
 			r.when(&s)
-			slices.SortFunc(s.reports, compareReports)
-			d := clusterid.Decide(s.Facts, s.reports)
+			d := s.decide()
 			require.Equal(t, r.want, summarize(d).outcome, "reason: %v", d.Reason)
 			if r.says != "" {
 				require.ErrorContains(t, d.Reason, r.says)
@@ -53,16 +57,12 @@ func checkRules(t *testing.T, base func() situation, rules []rule) {
 
 func unchanged(*situation) {}
 
-var (
-	earlier = time.Unix(100, 0)
-	now     = time.Unix(200, 0)
-	later   = time.Unix(300, 0)
-)
+var errRelease = errors.New("no common protocol version")
 
 func ids(all ...machine.NodeID) []machine.NodeID { return all }
 
-// cluster returns one whose initial members have all met. The label makes its
-// directories unique.
+// cluster returns one without an ID, whose initial members have all met. The label makes
+// its directories unique.
 func cluster(label string, nodes ...machine.NodeID) clusterid.Cluster {
 	c := clusterid.Cluster{Nodes: nodes, Directories: map[machine.NodeID]string{}}
 	for _, id := range nodes {
@@ -71,22 +71,35 @@ func cluster(label string, nodes ...machine.NodeID) clusterid.Cluster {
 	return c
 }
 
+// created returns the cluster that an init makes of the same directories.
+func created(label string, nodes ...machine.NodeID) clusterid.Cluster {
+	c := cluster(label, nodes...)
+	c.ID = clusterid.ForInit(c.Directories)
+	return c
+}
+
+// agreed returns a cluster that began with data, after its members have agreed on an ID.
+func agreed(c clusterid.Cluster) clusterid.Cluster {
+	c.ID = clusterid.ForData(c.Origin, c.Directories)
+	return c
+}
+
 func restored(label string, nodes ...machine.NodeID) clusterid.Cluster {
 	c := cluster(label, nodes...)
-	c.Origin = origins[1]
+	c.Origin = restoredOrigin("")
 	return c
 }
 
 func recovered(label string, id machine.NodeID) clusterid.Cluster {
 	c := cluster(label, id)
-	c.Origin = origins[2]
+	c.Origin = recoveredOrigin("")
 	return c
 }
 
 // peer returns the report of a host among the Peers, which lists this node too.
 func peer(id machine.NodeID, c clusterid.Cluster) clusterid.Report {
 	return clusterid.Report{
-		ID: id, Address: fmt.Sprint("host", id), Cluster: c, Quorum: true, Voters: c.Nodes, Founded: earlier,
+		ID: id, Address: fmt.Sprint("host", id), Cluster: c, Quorum: true, Voters: c.Nodes,
 		Sought: true, Listed: true, Expects: true,
 	}
 }
@@ -94,16 +107,15 @@ func peer(id machine.NodeID, c clusterid.Cluster) clusterid.Report {
 // card returns the report of a named node behind the seeds. It has a quorum if it has data.
 func card(id machine.NodeID, c clusterid.Cluster) clusterid.Report {
 	return clusterid.Report{
-		ID: id, Address: fmt.Sprint("host", id), Cluster: c, Quorum: c.Exists(), Voters: c.Nodes, Founded: earlier,
+		ID: id, Address: fmt.Sprint("host", id), Cluster: c, Quorum: c.Exists(), Voters: c.Nodes,
 		Name: fmt.Sprint("name", id), Founders: []string{"name1", "name2"}, Seeds: []string{"kv"}, Listed: true,
+		Ticket: fmt.Sprint("ticket", id),
 	}
 }
 
 func named(stage clusterid.Stage, id machine.NodeID, c clusterid.Cluster) situation {
-	self := card(id, c)
-	self.Founded = now
 	return situation{Facts: clusterid.Facts{
-		Stage: stage, Self: self, Named: true, Dynamic: true, Seeds: 3, Patient: true, Created: now, Members: c.Nodes,
+		Stage: stage, Self: card(id, c), Dynamic: true, Seeds: 3, Members: c.Nodes,
 	}}
 }
 
@@ -117,22 +129,25 @@ func TestAnEmptyNamedNode(t *testing.T) {
 	}
 	leftover := card(4, cluster("b", 4, 5, 6))
 	leftover.Quorum = false
-	alone := func(s *situation) {
-		s.reports = nil
-		s.Self.Founders = []string{"name1"}
-		s.Self.Proposal = ids(1)
-	}
-	// Both founders have made the same proposal.
+	proposal := clusterid.ForInit(map[machine.NodeID]string{1: "ticket1", 2: "ticket2"})
+	// An init has accepted the proposal of the two founders.
 	base := func() situation {
 		s := named(clusterid.Entering, 1, none)
+		s.Accepted = proposal
 		s.add(card(2, none))
-		s.Self.Proposal = ids(1, 2)
-		s.reports[0].Proposal = ids(1, 2)
 		return s
 	}
 	checkRules(t, base, []rule{
-		{"all founders agree", unchanged, "Found", ""},
-		{"a founder has not proposed", func(s *situation) { s.reports[0].Proposal = nil }, "Wait", "has not reached all"},
+		{"all founders are empty", unchanged, "Found", ""},
+		{"no init has run", func(s *situation) { s.Accepted = "" }, "Wait", "all initial members run"},
+		{"it needs no init", func(s *situation) {
+			s.Accepted = ""
+			s.SelfCreates = true
+		}, "Found", ""},
+		{"a founder has got another disk", func(s *situation) { s.reports[0].Ticket = "other" }, "Wait", "all initial members run"},
+		{"a founder runs release 7", func(s *situation) { s.reports[0].Ticket = "" }, "Wait", "upgrade it"},
+		{"a node cannot be asked", func(s *situation) { s.Incompatible = errRelease }, "Wait", errRelease.Error()},
+		{"a node that is no founder is empty too", func(s *situation) { s.add(card(3, none)) }, "Found", ""},
 		{"a founder is silent", func(s *situation) { s.reports = nil }, "Wait", "needs all of"},
 		{"a founder has other founders", func(s *situation) { s.reports[0].Founders = nil }, "Wait", "make them equal"},
 		{"two founders have one name", func(s *situation) {
@@ -140,26 +155,28 @@ func TestAnEmptyNamedNode(t *testing.T) {
 			s.reports[1].Name = "name2"
 		}, "Wait", "both named"},
 		{"an empty node has its name", func(s *situation) { s.reports[0].Name = "name1" }, "Wait", "both named"},
-		{"it is no founder", func(s *situation) { s.Self.Name = "name3" }, "Wait", "not among the founders"},
-		{"it must only join", func(s *situation) { s.JoinOnly = true }, "Wait", "-join-only"},
+		{"it is no founder", func(s *situation) {
+			s.Self = card(3, none)
+			s.add(card(1, none))
+		}, "Wait", "only one of them can create"},
 		{"it has met data", func(s *situation) { s.Self.Met = data }, "Wait", "has met one"},
 		{"another node has met data", func(s *situation) { s.reports[0].Met = data }, "Wait", "has met one"},
 		{"a node is mute", func(s *situation) { s.Mute = []string{"host3"} }, "Wait", "all nodes need names"},
-		{"a lone founder has looked", alone, "Found", ""},
-		{"a lone founder still looks", func(s *situation) {
-			alone(s)
-			s.Patient = false
-		}, "Wait", "still looks"},
-		{"all lookups fail", func(s *situation) {
-			alone(s)
-			s.Blind = true
-		}, "Wait", "lookup"},
-		{"another founder was first", func(s *situation) { s.reports[0].Cluster = cluster("a", 1, 2) }, "Found", ""},
+		{"another founder is starting", func(s *situation) { s.reports[0].Met = cluster("a", 1, 2) }, "Wait", "is starting"},
+		{"a lone founder has no init", func(s *situation) {
+			s.reports = nil
+			s.Self.Founders = []string{"name1"}
+			s.Accepted = ""
+		}, "Wait", "all initial members run"},
+		{"another founder was first", func(s *situation) {
+			s.Accepted = ""
+			s.reports[0].Cluster = cluster("a", 1, 2)
+		}, "Found", ""},
 		{"it resumes its founding", func(s *situation) {
 			s.reports = nil
 			s.Self.Met = cluster("a", 1, 2)
 		}, "Found", ""},
-		{"it has met data since its proposal", func(s *situation) {
+		{"it has met data since it has answered", func(s *situation) {
 			s.reports[0].Cluster = cluster("a", 1, 2)
 			s.Self.Met = data
 		}, "Wait", "while it was founding"},
@@ -222,10 +239,6 @@ func TestANamedNodeWithData(t *testing.T) {
 			s.Removed = true
 			s.add(rival)
 		}, "Wait", "keeps its data"},
-		{"it has given way, and its seeds have no address", func(s *situation) {
-			s.Yielded = true
-			s.Seeds = 0
-		}, "Wait", "repair the lookup"},
 		{"it is an old copy", func(s *situation) { s.Outdated = true }, "Wait", "old copy"},
 		{"it is an old copy, and a leader responds", func(s *situation) {
 			s.Outdated = true
@@ -238,6 +251,11 @@ func TestANamedNodeWithData(t *testing.T) {
 		{"it has never served, and both clusters lead", func(s *situation) {
 			s.Self.Untried = true
 			s.add(member, rival)
+		}, "Serve", ""},
+		{"it has never served, and its own leader may be of another release", func(s *situation) {
+			s.Self.Untried = true
+			s.Incompatible = errRelease
+			s.add(rival)
 		}, "Serve", ""},
 		{"it has never served, and a stranger leads", func(s *situation) {
 			s.Self.Untried = true
@@ -261,26 +279,31 @@ func TestARestoredNamedNode(t *testing.T) {
 	}
 	checkRules(t, base, []rule{
 		{"it has the lower name", unchanged, "Serve", ""},
-		{"it has the higher name", func(s *situation) { s.Self.Name = "name3" }, "Wait", "same backup"},
+		{"it has the higher name", func(s *situation) {
+			s.Self.Name = "name2"
+			s.reports[0].Name = "name1"
+		}, "Wait", "same backup"},
+		{"it has the lower name, but is no founder", func(s *situation) { s.Self.Name = "name0" }, "Wait", "same backup"},
+		{"a twin with a lower name is no founder", func(s *situation) {
+			s.add(s.reports[0])
+			s.reports[1].Name = "name0"
+		}, "Serve", ""},
 		{"the twin has started", func(s *situation) { s.reports[0].Untried = false }, "Wait", "same backup"},
 		{"the twin leads", func(s *situation) { s.reports[0].Quorum = true }, "SetAside", ""},
-		{"the lost cluster leads", func(s *situation) { s.reports[0] = card(2, cluster("b", 2)) }, "Serve", ""},
-		{"a twin that it has met is silent", func(s *situation) {
-			s.Self.Met = s.reports[0].Cluster
+		{"the other founder is empty", func(s *situation) { s.reports[0] = card(2, clusterid.Cluster{}) }, "Serve", ""},
+		{"the other founder has other data", func(s *situation) { s.reports[0] = card(2, created("b", 2)) }, "Wait", "data of another cluster"},
+		{"a node with other data is no founder", func(s *situation) { s.add(card(3, created("b", 3))) }, "Serve", ""},
+		{"a stranger has a founder's name", func(s *situation) {
+			s.add(card(2, created("b", 2)))
+			s.reports[1].Seeds = []string{"staging"}
+		}, "Serve", ""},
+		{"a founder is silent", func(s *situation) { s.reports = nil }, "Wait", "does not respond"},
+		{"a founder may be of another release", func(s *situation) {
 			s.reports = nil
-		}, "Wait", "will join it"},
-		{"a founder stays silent", func(s *situation) { s.reports = nil }, "Serve", ""},
-		{"a founder may still respond", func(s *situation) {
-			s.reports = nil
-			s.Patient = false
-		}, "Wait", "does not respond"},
-		{"it must hear from all founders", func(s *situation) {
-			s.reports = nil
-			s.JoinOnly = true
-		}, "Wait", "does not respond"},
+			s.Incompatible = errRelease
+		}, "Wait", errRelease.Error()},
 		{"a recovery has no twins", func(s *situation) {
 			s.reports = nil
-			s.Patient = false
 			s.Self.Cluster = recovered("a", 1)
 		}, "Serve", ""},
 	})

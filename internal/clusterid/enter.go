@@ -3,14 +3,16 @@ package clusterid
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // This file has the rules for a node that has not started.
 
-// enter decides for a named node (operator Enter in spec/clusterid/ClusterID.tla).
+// enter decides for a named node (operator Enter in spec/clusterid/Rules.tla).
 func (v view) enter() Decision {
 	if !v.Self.Cluster.Exists() {
 		return v.enroll()
@@ -39,9 +41,6 @@ func (v view) enter() Decision {
 		// If most nodes run on old copies, an operator needs their files in place.
 		return decide(Wait, "the data directory is an old copy, and this node keeps it until it reaches a member "+
 			`that has a leader: start the other nodes, or see "An old copy of a disk" in docs/operate/names.md`)
-	case v.Yielded && v.Seeds == 0:
-		return decide(Wait, "this node has given way to another cluster, and its seeds have no address now: "+
-			`repair the lookup or, if that cluster is gone for good, stop the node and run "tenet node unblock --dir DIR rivals"`)
 	case v.Self.Untried && v.Self.restoredAlone() && datadir.Recoveries(v.Self.Cluster.Origin) == 0:
 		return v.startRestored()
 	}
@@ -65,33 +64,40 @@ func (v view) defects() bool {
 	})
 }
 
-// startRestored decides for a node that was restored as a cluster of its own. Others may
-// have restored the same backup, and only one of them may start.
+// startRestored decides for a node that was restored as a cluster of its own. That is an
+// init with data, so all founders must respond, and none may have other data. Several may
+// have restored the same backup, and only one of those starts.
 func (v view) startRestored() Decision {
-	met := v.Self.Met
 	for _, r := range v.reports {
-		if r.Cluster.Twin(v.Self.Cluster) && (!r.Untried || r.Name < v.Self.Name) {
-			met = r.Cluster // it is stored, because the twin is silent while it starts
-			break
+		isTwin := r.Cluster.Twin(v.Self.Cluster)
+		if isTwin && (!r.Untried || startsBefore(r, v.Self)) {
+			return decide(Wait, "the node %q has restored the same backup, and this one will join it", r.Name)
 		}
-	}
-	if met.Exists() {
-		d := decide(Wait, "another node has restored the same backup, and this one will join it: "+
-			`if it is gone for good, stop this node and run "tenet node unblock --dir DIR twin"`)
-		d.Met = met
-		return d
+		isOther := !isTwin && r.Cluster.Rivals(v.Self.Cluster)
+		if isOther && slices.Contains(v.Self.Founders, r.Name) && r.sharesSeed(v.Self) {
+			return decide(Wait, "this node was restored from a backup, but the founder %q has the data of another cluster: "+
+				"to keep that, empty this node's data directory; to return to the backup, stop all other nodes and move theirs away", r.Name)
+		}
 	}
 	for _, name := range v.Self.Founders {
-		silent := len(v.named(name)) == 0
-		if silent && v.Incompatible != nil {
-			return decide(Wait, "the founder %q may have restored the same backup, and a node cannot be asked: %w", name, v.Incompatible)
+		if len(v.named(name)) > 0 {
+			continue
 		}
-		if silent && (!v.Patient || v.JoinOnly) {
-			return decide(Wait, "the founder %q does not respond, and may have restored the same backup: "+
-				"start it, or unset -join-only", name)
+		if v.Incompatible != nil {
+			return decide(Wait, "the founder %q may have data, and a node cannot be asked: %w", name, v.Incompatible)
 		}
+		return decide(Wait, "this node was restored from a backup, and the founder %q may have other data, but does not respond: start it", name)
 	}
 	return Decision{Action: Serve}
+}
+
+// startsBefore orders nodes that have restored the same backup. Founders come first, because
+// every such node asks them.
+func startsBefore(a, b Report) bool {
+	if a.isFounder() != b.isFounder() {
+		return a.isFounder()
+	}
+	return a.Name < b.Name
 }
 
 // enroll decides for a named node without data.
@@ -152,50 +158,42 @@ func (v view) candidates() reports {
 	return members.prefer(func(r Report) bool { return members.of(r.Cluster).any(hasQuorum) })
 }
 
-// found decides for an empty named node that reaches no cluster. Founding takes two
-// rounds, because a founder that was empty when it responded may have founded a cluster
-// since. That cannot be a different cluster than the one that it has last proposed.
+// found decides for an empty named node that reaches no cluster.
 func (v view) found() Decision {
 	all := append(slices.Clone(v.reports), v.Self)
 	witnesses := all.where(func(r Report) bool { return r.Met.Exists() })
+	founding := witnesses.where(func(r Report) bool { return slices.Contains(r.Met.Nodes, v.Self.ID) })
 	switch namesakes := v.named(v.Self.Name); {
 	case len(namesakes) > 1:
 		return Decision{Action: Wait, Reason: SameName(v.Self, namesakes[0])}
 	case slices.Contains(v.Self.Met.Nodes, v.Self.ID):
 		return Decision{Action: Found} // it has agreed to found that cluster
+	case len(founding) > 0:
+		return decide(Wait, "the founder %q has created the cluster, and is starting", founding[0].Name)
 	case v.Incompatible != nil:
 		return decide(Wait, "a node that may have the cluster's data cannot be asked: %w", v.Incompatible)
-	case v.JoinOnly:
-		return decide(Wait, "no member responds, and this node must not found a cluster: "+
-			"start a member or, at the first deployment, unset -join-only")
 	case len(witnesses) > 0:
-		return decide(Wait, "no member responds, but the node %q has met one: "+
-			"start a member, or empty that node's data directory to found a new cluster", witnesses[0].Name)
-	case v.Blind:
-		return decide(Wait, "a lookup of the seeds has failed, and none has had an answer, so a cluster may exist: "+
-			"repair the lookup, or correct the seeds")
+		return decide(Wait, "%w: no member responds, but the node %q has met one: "+
+			"start a member or, if all data is lost, empty that node's data directory", ErrNoInit, witnesses[0].Name)
 	case len(v.Mute) > 0:
 		return decide(Wait, "the node at %s may have data, but has no name or does not respond: all nodes need names", v.Mute[0])
-	case !slices.Contains(v.Self.Founders, v.Self.Name):
-		return decide(Wait, "no member responds, and this node is not among the founders %q: start those", v.Self.Founders)
 	}
 	founders, err := v.founders()
 	if err != nil {
 		return Decision{Action: Wait, Reason: err}
 	}
+	if !v.Self.isFounder() {
+		return decide(Wait, "the founders are empty too, and only one of them can create the cluster, such as the node at %s", founders[0].Address)
+	}
 
-	proposal := slices.Sorted(slices.Values(founders.ids()))
+	tickets := map[machine.NodeID]string{}
 	for _, f := range founders {
-		if !slices.Equal(f.Proposal, proposal) {
-			d := decide(Wait, "the founder %q has not reached all founders yet", f.Name)
-			d.Proposal = proposal
-			return d
+		if f.Ticket == "" {
+			return decide(Wait, "%w: the founder %q runs release 7: upgrade it", ErrNoInit, f.Name)
 		}
+		tickets[f.ID] = f.Ticket
 	}
-	if len(founders) == 1 && !v.Patient {
-		return decide(Wait, "the only founder still looks for an existing cluster")
-	}
-	return Decision{Action: Found, Peers: founders}
+	return v.create(Cluster{ID: ForInit(tickets), Nodes: slices.Sorted(maps.Keys(tickets))})
 }
 
 // founders returns a report of each founder, or why there is none.
@@ -208,7 +206,7 @@ func (v view) founders() (founders reports, _ error) {
 		case len(named) > 1:
 			return nil, SameName(named[0], named[1])
 		case !slices.Equal(named[0].Founders, v.Self.Founders):
-			return nil, fmt.Errorf("the founders are %q here and %q at node %q: make them equal", v.Self.Founders, named[0].Founders, name)
+			return nil, fmt.Errorf("%w: the founders are %q here and %q at node %q: make them equal", ErrNoInit, v.Self.Founders, named[0].Founders, name)
 		}
 		founders = append(founders, named[0])
 	}

@@ -1,9 +1,7 @@
 package clusterid
 
 import (
-	"fmt"
 	"slices"
-	"time"
 
 	"github.com/tenet-go/tenet/machine"
 )
@@ -11,6 +9,9 @@ import (
 // Cluster identifies a cluster, as far as one node knows it. It is zero for a node
 // without data. Named nodes store and send it as JSON.
 type Cluster struct {
+	// ID is the cluster ID. It is "" until the members of a cluster that began with data
+	// have agreed on one, and the other fields decide meanwhile.
+	ID string `json:"id,omitempty"`
 	// Origin is the backup or recovery from which the cluster has started, or "".
 	Origin string `json:"origin,omitempty"`
 	// Nodes are the initial members, in ascending order.
@@ -28,6 +29,12 @@ func (c Cluster) Exists() bool { return len(c.Nodes) > 0 }
 
 // Equal reports whether nothing shows c and other to be different clusters.
 func (c Cluster) Equal(other Cluster) bool {
+	bothHaveIDs := c.ID != "" && other.ID != ""
+	if bothHaveIDs && (c.ID == other.ID || IsFromInit(c.ID) || IsFromInit(other.ID)) {
+		return c.ID == other.ID
+	}
+	// Two IDs for data may be of one cluster: an old copy of a former only member agrees
+	// with itself. The rules for old copies must still apply to it.
 	if c.Origin != other.Origin || !slices.Equal(c.Nodes, other.Nodes) {
 		return false
 	}
@@ -42,7 +49,7 @@ func (c Cluster) Equal(other Cluster) bool {
 		}
 		differ = true
 	}
-	return !differ
+	return !differ && !bothHaveIDs
 }
 
 // Rivals reports whether both clusters exist, and differ.
@@ -68,14 +75,6 @@ func (c Cluster) Established() bool {
 	return c.Origin != "" || isMajority(c.Nodes, c.knows)
 }
 
-// key orders clusters without a clock.
-func (c Cluster) key() string {
-	if !c.Exists() {
-		return ""
-	}
-	return fmt.Sprint(c.Origin, c.Nodes, c.directory(c.Nodes[0]))
-}
-
 // Report is what a node says about itself, and how it was reached. Named nodes send the
 // fields with JSON names to each other.
 type Report struct {
@@ -90,9 +89,8 @@ type Report struct {
 	Founders []string `json:"founders"`
 	// Seeds are the configured ones, sorted.
 	Seeds []string `json:"seeds,omitempty"`
-	// Proposal has the node IDs with which an empty founder offers to found a cluster,
-	// in ascending order.
-	Proposal []machine.NodeID `json:"proposal,omitempty"`
+	// Ticket is the random text that an empty founder contributes to a cluster ID.
+	Ticket string `json:"ticket,omitempty"`
 	// Met is the cluster whose data the node has met before it first served. Such a
 	// node never starts another.
 	Met Cluster `json:"met,omitzero"`
@@ -108,27 +106,19 @@ type Report struct {
 
 	// The following are those of a host.
 	Voters []machine.NodeID `json:"-"`
-	// Founded is when the cluster was founded, on this node's clock, or zero if that is
-	// unknown. It errs on the early side, so that of two clusters of one age, at least
-	// one takes the other for older.
-	Founded time.Time `json:"-"`
-	// Withdrawn means that the node is about to give way. See Withdraw.
-	Withdrawn bool `json:"-"`
-	// Predecessor is another node ID under which the sender looks for this node, or 0.
-	// With names, that ID had this node's name, which is the only founder of both.
-	// Without names, the sender dials this node's address for it.
-	Predecessor machine.NodeID `json:"-"`
-	// LastSeen is when the sender last saw Predecessor or the node with this one's
-	// ID. It is on this node's clock, errs on the late side, and is zero if it is unknown.
-	LastSeen time.Time `json:"-"`
+	// Empty means that the host waits for a cluster. Cluster then has the members with
+	// which it would create one, and its own directory.
+	Empty bool `json:"-"`
+	// OtherSettings says how the sender's settings differ from those of an empty host.
+	OtherSettings error `json:"-"`
 
 	// Sought means that this node had the sender's address, and Listed that it is among
 	// its Peers or seeds. Otherwise the sender has merely called.
 	Sought, Listed bool `json:"-"`
 	// Expects means that the sender looks for this node's ID at this node's address.
 	Expects bool `json:"-"`
-	// Stale means that the sender has left this report, and no longer responds.
-	Stale bool `json:"-"`
+	// VoterHere means that the sender has this node's address for one of its voters.
+	VoterHere bool `json:"-"`
 }
 
 // Membership is a committed membership of a log.

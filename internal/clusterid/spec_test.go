@@ -8,6 +8,7 @@ import (
 	"path"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -22,14 +23,13 @@ import (
 	"github.com/tenet-go/tenet/tla/eval"
 )
 
-// TestDecideMatchesTheSpec explores all states of all models in spec/clusterid. For each
+// TestDecideMatchesTheSpec explores all states of all models of ClusterID.tla. For each
 // survey that a node can make in a state, Decide must return the decision of the spec.
 // So the models would have the same states and steps with Decide in the place of
 // Rules.tla, and their properties hold for it.
 func TestDecideMatchesTheSpec(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the evaluator makes much garbage
-	configs, err := fs.Glob(spec.Files, "clusterid/*.cfg")
-	require.NoError(t, err)
+	configs := modelsOfDecide(t)
 
 	var mu sync.Mutex // guards reached and explored
 	reached := map[string]bool{}
@@ -50,14 +50,36 @@ func TestDecideMatchesTheSpec(t *testing.T) {
 		return // a model has failed, or -run has left it out
 	}
 	want := []string{
-		"Serve", "Wait", "Found", "Join", "Withdraw", "SetAside", "Erase", "HandOver",
-		"Stop: clone", "Stop: used ID", "Stop: gives way", "Stop: still yields",
-		"Stop: rejected", "Stop: defects", "Stop: old copy", "Stop: wiped",
+		"Entering: Serve", "Entering: Wait", "Entering: Found", "Entering: Join",
+		"Entering: SetAside", "Entering: Erase", "Entering: HandOver",
+		"Waiting: Wait", "Waiting: Found", "Waiting: Join",
+		"Opening: Found", "Opening: Stop: used ID", "Opening: Stop: created apart",
+		"Opening: Serve", "Opening: Stop: clone", "Opening: Stop: displaced",
+		"Opening: Stop: superseded", "Opening: Stop: rejected",
+		"Arriving: Serve", "Arriving: Wait",
+		"Running: Serve", "Running: Stop: superseded", "Running: Stop: wiped", "Running: Stop: rejected",
+		"Replicating: Serve", "Replicating: Stop: defects", "Replicating: Stop: old copy",
 	}
 	assert.ElementsMatch(t, want, slices.Collect(maps.Keys(reached)))
 }
 
-// compareAllStates checks one model, and returns the outcomes of its decisions.
+// modelsOfDecide returns the configurations of ClusterID.tla and of the modules that extend it.
+func modelsOfDecide(t *testing.T) []string {
+	t.Helper()
+	configs := []string{"clusterid/ClusterID.cfg"}
+	modules, err := fs.Glob(spec.Files, "clusterid/MC*.tla")
+	require.NoError(t, err)
+	for _, module := range modules {
+		text, err := fs.ReadFile(spec.Files, module)
+		require.NoError(t, err)
+		if strings.Contains(string(text), "EXTENDS ClusterID") {
+			configs = append(configs, strings.TrimSuffix(module, ".tla")+".cfg")
+		}
+	}
+	return configs
+}
+
+// compareAllStates checks one model, and returns the stages and outcomes of its decisions.
 func compareAllStates(t *testing.T, config string) map[string]bool {
 	t.Helper()
 	model, err := tla.Load(spec.Files, config, tla.LeaveOutTemporal())
@@ -83,7 +105,7 @@ func compareAllStates(t *testing.T, config string) map[string]bool {
 	for _, c := range w.calls {
 		got := clusterid.Decide(c.Facts.real(), realReports(c.Reports))
 		require.Equal(t, c.Decision.real(), summarize(got), "reason: %v\nfacts: %+v\nreports: %+v", got.Reason, c.Facts, c.Reports)
-		outcomes[c.Decision.outcome()] = true
+		outcomes[c.Facts.Stage+": "+c.Decision.outcome()] = true
 	}
 	t.Logf("%d states, %d distinct calls", w.states, len(w.calls))
 	return outcomes

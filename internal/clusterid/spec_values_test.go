@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/datadir"
@@ -23,47 +22,53 @@ type call struct {
 }
 
 type specFacts struct {
-	Stage                 string
-	Self                  specReport
-	Named, Dynamic        bool
-	Seeds                 int
-	SelfSeeded, Moved     bool
-	Wiped                 bool
-	Blind                 bool
-	Removed, Outdated     bool
-	Unconfirmed           bool
-	Deliverable           bool
-	Log                   specLog
-	Empty, Founding       bool
-	Created               int64
-	Members               []machine.NodeID
-	Presumed              bool
-	CopyOf                int
-	RejectedBy, YieldedTo []specPlace
+	Stage                string
+	Self                 specReport
+	Dynamic, SelfCreates bool
+	Accepted             specID
+	Seeds                int
+	SelfSeeded, Moved    bool
+	Removed, Outdated    bool
+	Unconfirmed          bool
+	Deliverable          bool
+	Log                  specLog
+	Empty                bool
+	Members              []machine.NodeID
+	Presumed, Displaced  bool
+	CopyOf               int
+	RejectedBy           []specPlace
 }
 
 type specReport struct {
-	ID                             machine.NodeID
-	Address                        int
-	Cluster, Met                   specCluster
-	Quorum, Untried, Withdrawn     bool
-	Name                           int
-	Founders                       []int
-	Seeds                          []string
-	Proposal, Voters               []machine.NodeID
-	Committed                      specLog
-	Founded, LastSeen              int64
-	Entering                       bool
-	Predecessor                    machine.NodeID
-	Sought, Listed, Expects, Stale bool
-	// Machine and Home are history, which Decide does not get.
-	Machine, Home int
+	ID                                 machine.NodeID
+	Address                            int
+	Cluster, Met                       specCluster
+	Quorum, Untried, Entering, Empty   bool
+	Name, Ticket                       int
+	Founders                           []int
+	Seeds                              []string
+	Voters                             []machine.NodeID
+	Committed                          specLog
+	Sought, Listed, Expects, VoterHere bool
+	// Machine, Home and Follows are history, which Decide does not get.
+	Machine, Home, Follows int
 }
 
 type specCluster struct {
-	Origin      int
+	ID          specID
+	Origin      specOrigin
 	Nodes       []machine.NodeID
 	Directories map[machine.NodeID]int
+}
+
+type specID struct {
+	Kind  string
+	Texts map[machine.NodeID]int
+}
+
+type specOrigin struct {
+	Kind  string
+	After specID
 }
 
 type specLog struct {
@@ -77,19 +82,20 @@ type specPlace struct {
 }
 
 type specDecision struct {
-	Action, Reason        string
-	Met                   specCluster
-	Proposal              []machine.NodeID
-	Outdated, Wiped       bool
-	CopyOf                int
-	Peers, Notify         []specPlace
-	RejectedBy, YieldedTo []specPlace
+	Action, Reason          string
+	Met                     specCluster
+	Proposal                specID
+	Outdated                bool
+	CopyOf                  int
+	Peers                   []specPlace
+	RejectedBy, DisplacedBy []specPlace
 }
 
 var (
 	stages = map[string]clusterid.Stage{
 		"Entering":    clusterid.Entering,
 		"Opening":     clusterid.Opening,
+		"Waiting":     clusterid.Waiting,
 		"Running":     clusterid.Running,
 		"Arriving":    clusterid.Arriving,
 		"Replicating": clusterid.Replicating,
@@ -99,13 +105,11 @@ var (
 		clusterid.Wait:     "Wait",
 		clusterid.Found:    "Found",
 		clusterid.Join:     "Join",
-		clusterid.Withdraw: "Withdraw",
 		clusterid.Stop:     "Stop",
 		clusterid.SetAside: "SetAside",
 		clusterid.Erase:    "Erase",
 		clusterid.HandOver: "HandOver",
 	}
-	origins = []string{"", "backup", datadir.RecoveredOrigin("", "random")}
 )
 
 // text returns the name, address or directory ID for a number of the spec.
@@ -127,14 +131,10 @@ func (f specFacts) real() clusterid.Facts {
 	return clusterid.Facts{
 		Stage:    stages[f.Stage],
 		Self:     f.Self.real(),
-		Named:    f.Named,
 		Dynamic:  f.Dynamic,
 		Seeds:    f.Seeds,
-		Blind:    f.Blind,
-		Patient:  true, // the spec has no timers
 		Removed:  f.Removed,
 		Outdated: f.Outdated,
-		Yielded:  len(f.YieldedTo) > 0,
 		Log: &clusterid.Log{
 			Last:       f.Log.Index,
 			Membership: f.Log.Index,
@@ -143,17 +143,16 @@ func (f specFacts) real() clusterid.Facts {
 		Unconfirmed: unconfirmed,
 		Deliverable: f.Deliverable,
 
-		SelfSeeded: f.SelfSeeded,
-		Moved:      f.Moved,
-		Wiped:      f.Wiped,
-		Empty:      f.Empty,
-		Founding:   f.Founding,
-		Created:    time.Unix(f.Created, 0),
-		Members:    sorted(f.Members),
-		Presumed:   f.Presumed,
-		CopyOf:     text("host", f.CopyOf),
-		RejectedBy: realPlaces(f.RejectedBy),
-		YieldedTo:  realPlaces(f.YieldedTo),
+		SelfSeeded:  f.SelfSeeded,
+		SelfCreates: f.SelfCreates,
+		Accepted:    f.Accepted.real(),
+		Displaced:   f.Displaced,
+		Moved:       f.Moved,
+		Empty:       f.Empty,
+		Members:     sorted(f.Members),
+		Presumed:    f.Presumed,
+		CopyOf:      text("host", f.CopyOf),
+		RejectedBy:  realPlaces(f.RejectedBy),
 	}
 }
 
@@ -161,10 +160,6 @@ func (r specReport) real() clusterid.Report {
 	var founders []string
 	for _, name := range sorted(r.Founders) {
 		founders = append(founders, text("name", name))
-	}
-	var lastSeen time.Time
-	if r.LastSeen != 0 {
-		lastSeen = time.Unix(r.LastSeen, 0)
 	}
 	return clusterid.Report{
 		ID:        r.ID,
@@ -174,21 +169,17 @@ func (r specReport) real() clusterid.Report {
 		Name:      text("name", r.Name),
 		Founders:  founders,
 		Seeds:     sorted(r.Seeds),
-		Proposal:  sorted(r.Proposal),
+		Ticket:    text("directory", r.Ticket),
 		Met:       r.Met.real(),
 		Untried:   r.Untried,
 		Committed: clusterid.Membership{Index: r.Committed.Index, Voters: sorted(r.Committed.Voters)},
 		Voters:    sorted(r.Voters),
-		Founded:   time.Unix(r.Founded, 0),
-		Withdrawn: r.Withdrawn,
 		Sought:    r.Sought,
 		Listed:    r.Listed,
 		Expects:   r.Expects,
-		Stale:     r.Stale,
-
-		Entering:    r.Entering,
-		Predecessor: r.Predecessor,
-		LastSeen:    lastSeen,
+		VoterHere: r.VoterHere,
+		Entering:  r.Entering,
+		Empty:     r.Empty,
 	}
 }
 
@@ -196,12 +187,53 @@ func (c specCluster) real() clusterid.Cluster {
 	if len(c.Nodes) == 0 {
 		return clusterid.Cluster{}
 	}
+	return clusterid.Cluster{ID: c.ID.real(), Origin: c.Origin.real(), Nodes: sorted(c.Nodes), Directories: realDirectories(c.Directories)}
+}
+
+// realDirectories returns nil for an empty function.
+func realDirectories(numbers map[machine.NodeID]int) map[machine.NodeID]string {
+	if len(numbers) == 0 {
+		return nil
+	}
 	directories := map[machine.NodeID]string{}
-	for id, directory := range c.Directories {
+	for id, directory := range numbers {
 		directories[id] = text("directory", directory)
 	}
-	return clusterid.Cluster{Origin: origins[c.Origin], Nodes: sorted(c.Nodes), Directories: directories}
+	return directories
 }
+
+func (id specID) real() string {
+	switch id.Kind {
+	case "init":
+		return clusterid.ForInit(realDirectories(id.Texts))
+	case "data":
+		return clusterid.ForData("", realDirectories(id.Texts))
+	}
+	return ""
+}
+
+func (o specOrigin) real() string {
+	switch o.Kind {
+	case "restored":
+		return restoredOrigin(o.After.real())
+	case "recovered":
+		return recoveredOrigin(o.After.real())
+	case "detached":
+		return detachedOrigin
+	}
+	return ""
+}
+
+// restoredOrigin returns the origin of a backup of the cluster with an ID, which may be "".
+func restoredOrigin(former string) string {
+	return datadir.DerivedOrigin("", datadir.After("backup", former))
+}
+
+func recoveredOrigin(former string) string {
+	return datadir.RecoveredOrigin("", datadir.After("random", former))
+}
+
+var detachedOrigin = datadir.DetachedOrigin("", "random", "0123")
 
 func realReports(set []specReport) (all []clusterid.Report) {
 	for _, r := range set {
@@ -225,13 +257,13 @@ func compareReports(a, b clusterid.Report) int {
 
 // summary is all of a decision that the spec has. Its reports have only IDs and addresses.
 type summary struct {
-	outcome               string
-	met                   clusterid.Cluster
-	proposal              []machine.NodeID
-	outdated, wiped       bool
-	copyOf                string
-	peers, notify         []clusterid.Report
-	rejectedBy, yieldedTo []clusterid.Report
+	outcome                 string
+	met                     clusterid.Cluster
+	proposal                string
+	outdated                bool
+	copyOf                  string
+	peers                   []clusterid.Report
+	rejectedBy, displacedBy []clusterid.Report
 }
 
 func (d specDecision) outcome() string {
@@ -243,16 +275,14 @@ func (d specDecision) outcome() string {
 
 func (d specDecision) real() summary {
 	return summary{
-		outcome:    d.outcome(),
-		met:        d.Met.real(),
-		proposal:   sorted(d.Proposal),
-		outdated:   d.Outdated,
-		wiped:      d.Wiped,
-		copyOf:     text("host", d.CopyOf),
-		peers:      realPlaces(d.Peers),
-		notify:     realPlaces(d.Notify),
-		rejectedBy: realPlaces(d.RejectedBy),
-		yieldedTo:  realPlaces(d.YieldedTo),
+		outcome:     d.outcome(),
+		met:         d.Met.real(),
+		proposal:    d.Proposal.real(),
+		outdated:    d.Outdated,
+		copyOf:      text("host", d.CopyOf),
+		peers:       realPlaces(d.Peers),
+		rejectedBy:  realPlaces(d.RejectedBy),
+		displacedBy: realPlaces(d.DisplacedBy),
 	}
 }
 
@@ -262,16 +292,14 @@ func summarize(d clusterid.Decision) summary {
 		outcome += ": " + kindOfStop(d.Reason)
 	}
 	return summary{
-		outcome:    outcome,
-		met:        d.Met,
-		proposal:   d.Proposal,
-		outdated:   d.Outdated,
-		wiped:      d.Wiped,
-		copyOf:     d.CopyOf,
-		peers:      places(d.Peers),
-		notify:     places(d.Notify),
-		rejectedBy: places(d.RejectedBy),
-		yieldedTo:  places(d.YieldedTo),
+		outcome:     outcome,
+		met:         d.Met,
+		proposal:    d.Proposal,
+		outdated:    d.Outdated,
+		copyOf:      d.CopyOf,
+		peers:       places(d.Peers),
+		rejectedBy:  places(d.RejectedBy),
+		displacedBy: places(d.DisplacedBy),
 	}
 }
 
@@ -290,10 +318,11 @@ func kindOfStop(reason error) string {
 		text, kind string
 	}{
 		{clusterid.ErrUsedID, "", "used ID"},
-		{clusterid.ErrTwoClusters, "do not respond now", "still yields"},
+		{clusterid.ErrTwoClusters, "stopped for another one before", "displaced"},
+		{clusterid.ErrTwoClusters, "was restored or recovered", "superseded"},
 		{clusterid.ErrTwoClusters, "was their member before", "wiped"},
 		{clusterid.ErrTwoClusters, "never admitted", "defects"},
-		{clusterid.ErrTwoClusters, "", "gives way"},
+		{clusterid.ErrTwoClusters, "not created together", "created apart"},
 		{clusterid.ErrRejected, "is a clone", "clone"},
 		{clusterid.ErrRejected, "is an old copy", "old copy"},
 		{clusterid.ErrRejected, "", "rejected"},

@@ -5,11 +5,13 @@ package datadir
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"regexp"
 	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -24,9 +26,6 @@ const (
 	// RivalsFile is in RivalsFolder. It lists the nodes of another cluster that have
 	// stopped this one.
 	RivalsFile = "ADDRESSES"
-	// WipedFile is in RivalsFolder if those nodes have shown that this one was their
-	// member until it lost its disk.
-	WipedFile = "WIPED"
 )
 
 // HistoryFile has the host's evidence of wrong data directories, as JSON.
@@ -39,6 +38,10 @@ const ResultsFile = "RESULTS"
 // AcceptedFile is beside ResultsFile if the next start may replay the log with other
 // results. That start removes it.
 const AcceptedFile = "ACCEPT-REPLAY"
+
+// LossFile is at the top if the next start may drop the corrupt end of a single node's log.
+// That start removes it.
+const LossFile = "ACCEPT-LOSS"
 
 // Verdict is the part of HistoryFile that a named node reads before its host opens.
 type Verdict struct {
@@ -61,6 +64,18 @@ func HasRivals(folder disk.Folder) (bool, error) {
 	return len(names) > 0, err
 }
 
+// RecordRivals stores RivalsFile.
+func RecordRivals(folder disk.Folder, addresses map[machine.NodeID]string) error {
+	sub, err := folder.Sub(RivalsFolder)
+	if err == nil {
+		err = metafile.WriteJSON(sub, RivalsFile, addresses)
+	}
+	if err != nil {
+		return fmt.Errorf("store the nodes of the other cluster: %w", err)
+	}
+	return nil
+}
+
 // ForgetRivals removes RivalsFolder, if it exists.
 func ForgetRivals(folder disk.Folder) error {
 	subs, err := folder.Subs()
@@ -80,10 +95,11 @@ func ForgetRivals(folder disk.Folder) error {
 
 // The exact names that packages host, wal and blob create. INCOMPLETE-N is not
 // listed: it describes the application's database, which outlives the node.
+// Releases up to 7 may have left WIPED.
 // LEGACY-CLUSTER-ID and FORCED-NEW-CLUSTER are kv/server's additions to the identity.
 var (
 	identityFile = regexp.MustCompile(`^IDENTITY(\.copy)?(\.new)?$`)
-	topFile      = regexp.MustCompile(`^((IDENTITY|PEERS|ADDRESSES|NODE-(SETTINGS|GROUPS|HISTORY))(\.copy)?|LEGACY-CLUSTER-ID|FORCED-NEW-CLUSTER|(QUARANTINE|DISCARDED)-\d+)(\.new)?$`)
+	topFile      = regexp.MustCompile(`^((IDENTITY|PEERS|ADDRESSES|NODE-(SETTINGS|GROUPS|HISTORY))(\.copy)?|LEGACY-CLUSTER-ID|FORCED-NEW-CLUSTER|ACCEPT-LOSS|(QUARANTINE|DISCARDED)-\d+)(\.new)?$`)
 	rivalsFile   = regexp.MustCompile(`^(ADDRESSES|WIPED)(\.copy)?(\.new)?$`)
 	logFile      = regexp.MustCompile(`^([0-9a-f]{8}\.(wal|spare)|new)$`)
 	blobFile     = regexp.MustCompile(`^([0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]+\.(blob|part|note|note\.new)|\d+\.writing|RESULTS(\.new)?)$`)

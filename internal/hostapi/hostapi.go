@@ -3,7 +3,6 @@
 package hostapi
 
 import (
-	"context"
 	"net"
 	"sync/atomic"
 	"time"
@@ -12,16 +11,6 @@ import (
 	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/machine"
 )
-
-// Seeds describes where the seeds of a named node lead.
-type Seeds struct {
-	// Names are the configured seeds, and Addresses is clusterid.Facts.Seeds.
-	Names     []string
-	Addresses int
-	// Rivals are the nodes of other clusters at those addresses, and the callers that
-	// knew another node with this one's name.
-	Rivals []clusterid.Report
-}
 
 // Host is the internal interface of a host.Host. It is safe for concurrent use.
 type Host interface {
@@ -33,15 +22,13 @@ type Host interface {
 	// with AnyPeer has stored, except for former peers.
 	UnlistedPeers() []machine.NodeID
 
-	// NeverJoined reports whether this node and all the others confirm that the
-	// absent nodes have never taken part in this cluster. If one of the others does
-	// not respond, the result is false.
-	NeverJoined(ctx context.Context, absent, others []machine.NodeID) bool
+	// CompareClusters has the host survey the nodes of other clusters that the seeds lead
+	// to, until its next call. If one has taken the place of this node's cluster, the host
+	// stops with the returned error.
+	CompareClusters(rivals []clusterid.Report) error
 
-	// CompareClusters applies the rule for two clusters to the nodes that the seeds
-	// lead to, until its next call. If this node must give way, the host stops with the
-	// returned error.
-	CompareClusters(Seeds) error
+	// Waiting returns why the node has no cluster, or nil. See Host.AwaitCluster.
+	Waiting() error
 
 	// GroupDir returns the directory of a group's blobs. A repair sets its files aside,
 	// and they are removed with the group. Package datadir must know their names.

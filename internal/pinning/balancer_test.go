@@ -352,7 +352,7 @@ func TestAClientOfALoadBalancerDoesNotFollowAStranger(t *testing.T) {
 	}
 }
 
-func TestAClientOfALoadBalancerFollowsAClusterThatIsFoundedAgain(t *testing.T) {
+func TestAClientOfALoadBalancerNeverFollowsAClusterThatIsCreatedAgain(t *testing.T) {
 	for _, size := range []int{1, 3} {
 		t.Run(fmt.Sprint("nodes=", size), func(t *testing.T) {
 			eachService(t, func(t *testing.T, w *world) {
@@ -367,14 +367,14 @@ func TestAClientOfALoadBalancerFollowsAClusterThatIsFoundedAgain(t *testing.T) {
 				w.found(next...)
 				network.set(next...)
 				time.Sleep(10 * time.Second)
-				w.requireWritesTo(c, "second", next...)
+				w.requireNoWritesTo(c, next...)
 			})
 		})
 	}
 }
 
 // The proxy is like a forwarded port. The client cannot reach the members' own addresses.
-func TestAClientOfAProxyToOneNodeFollowsAClusterThatIsFoundedAgain(t *testing.T) {
+func TestAClientOfAProxyToOneNodeNeverFollowsAClusterThatIsCreatedAgain(t *testing.T) {
 	eachService(t, func(t *testing.T, w *world) {
 		hosts := fiveHosts[:3]
 		w.found(hosts...)
@@ -386,6 +386,6 @@ func TestAClientOfAProxyToOneNodeFollowsAClusterThatIsFoundedAgain(t *testing.T)
 		w.stop(hosts...)
 		w.found(hosts...)
 		time.Sleep(10 * time.Second)
-		w.requireWritesTo(c, "second", hosts...)
+		w.requireNoWritesTo(c, hosts...)
 	})
 }

@@ -67,7 +67,7 @@ func TestTheFirstDialDoesNotNeedSilentAddresses(t *testing.T) {
 	})
 }
 
-func TestAClientFollowsAClusterThatIsFoundedAgain(t *testing.T) {
+func TestAClientNeverFollowsAClusterThatIsCreatedAgain(t *testing.T) {
 	for name, test := range map[string]struct{ given, next []string }{
 		"at the members' addresses": {[]string{"p0"}, []string{"p0", "p1", "p2"}},
 		"behind a DNS name":         {[]string{"service"}, []string{"q0", "q1", "q2"}},
@@ -85,8 +85,10 @@ func TestAClientFollowsAClusterThatIsFoundedAgain(t *testing.T) {
 				w.found(test.next...)
 				w.dns.set(test.next...)
 				time.Sleep(10 * time.Second)
-				w.requireWritesTo(c, "second", test.next...)
+				w.requireNoWritesTo(c, test.next...)
 				if same != nil {
+					time.Sleep(time.Minute) // virtual: the members' addresses are only silent
+					require.ErrorIs(t, c.add(w.soon(), "refused"), replicated.ErrReplaced)
 					require.ErrorIs(t, context.Cause(same), replicated.ErrReplaced)
 				}
 			})

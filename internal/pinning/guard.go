@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -40,13 +41,14 @@ var (
 // Refused reports whether an error has one of those reasons. It tells a caller more than
 // that another address is down.
 func Refused(err error) bool {
-	return errors.Is(err, ErrStranger) || errors.Is(err, ErrOtherOrigin) || errors.Is(err, ErrAmbiguous)
+	return errors.Is(err, ErrStranger) || errors.Is(err, ErrOtherOrigin) || errors.Is(err, ErrAmbiguous) ||
+		errors.Is(err, creation.ErrNoCluster)
 }
 
 type replacedError struct{}
 
 func (replacedError) Error() string {
-	return "the cluster was restored or recovered after this client connected: call Dial again"
+	return "the cluster was restored, recovered or created again after this client connected: call Dial again"
 }
 
 func (replacedError) Unwrap() error { return ErrOtherOrigin }
@@ -60,8 +62,7 @@ type Config struct {
 	Network transport.Network
 	// Addresses are those that the caller has configured.
 	Addresses []string
-	// Home is set for a client inside a node, and returns that node's report. Such a
-	// client never follows another cluster.
+	// Home is set for a client inside a node, and returns that node's report.
 	Home func() Report
 }
 
@@ -75,12 +76,9 @@ type Guard struct {
 	poll     Poll
 	polledAt time.Time
 
-	mu    sync.Mutex
-	own   *Report // nil before the first connection; the report is immutable
-	moves int
-	// members and wasMember are as in Poll.
-	members   []string
-	wasMember bool
+	mu      sync.Mutex
+	own     *Report  // nil before the first connection; the report is immutable
+	members []string // as in Poll
 }
 
 // New returns a Guard.
@@ -108,16 +106,6 @@ func (g *Guard) setMembers(addresses []string) {
 		return
 	}
 	g.members = addresses
-	for _, given := range g.config.Addresses {
-		g.wasMember = g.wasMember || slices.Contains(addresses, given)
-	}
-}
-
-// Moves returns how often the client has left its cluster for another one.
-func (g *Guard) Moves() int {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.moves
 }
 
 // Dial is transport.Dial, but only to a node of the client's cluster. A node that it
@@ -175,12 +163,26 @@ func (g *Guard) IsFinal(ctx context.Context, address string) (bool, error) {
 
 func (g *Guard) handshake(ctx context.Context, address, kind string) (net.Conn, transport.Responder, error) {
 	c := &g.config
-	return transport.DialResponder(ctx, private.Key{}, c.Network, address, c.Cluster, kind, c.TLS)
+	conn, responder, err := transport.DialResponder(ctx, private.Key{}, c.Network, address, c.Cluster, kind, c.TLS)
+	if refused, ok := errors.AsType[*transport.RefusedError](err); ok && refused.Reason == transport.NoCluster {
+		return nil, responder, emptyError(refused.Detail)
+	}
+	if err == nil && responder.Waiting != "" {
+		conn.Close() // nothing was sent on it
+		return nil, responder, emptyError(responder.Waiting)
+	}
+	return conn, responder, err
 }
+
+// emptyError is what an empty node has said about itself.
+type emptyError string
+
+func (e emptyError) Error() string { return string(e) }
+func (emptyError) Unwrap() error   { return creation.ErrNoCluster }
 
 // reportOf returns what a node has told about itself in a handshake.
 func reportOf(responder transport.Responder) Report {
-	node := Report{Node: responder.Node, Origin: responder.Origin}
+	node := Report{Node: responder.Node, ClusterID: responder.ClusterID, Origin: responder.Origin}
 	if responder.Folder != [16]byte{} {
 		node.Directories = map[machine.NodeID]string{node.Node: hex.EncodeToString(responder.Folder[:])}
 	}
@@ -290,6 +292,9 @@ func (g *Guard) cluster() *Report {
 func (g *Guard) knows(node Report) bool {
 	listed := func(r Report) bool { return r.Origin == node.Origin && r.lists(node) }
 	own := g.cluster()
+	if own != nil && own.ClusterID != "" && own.ClusterID == node.ClusterID {
+		return true
+	}
 	if g.config.Home != nil {
 		return listed(*own) || listed(g.config.Home())
 	}
@@ -333,12 +338,12 @@ func (g *Guard) decide(ctx context.Context, address string, node Report) error {
 		return errors.Join(refusal(g.cluster(), node), ctx.Err())
 	}
 	defer func() { <-sched.Wait(g.rt, g.deciding) }()
-	if g.stays(node) { // another goroutine has followed its cluster meanwhile
+	if g.stays(node) { // another goroutine has chosen its cluster meanwhile
 		return nil
 	}
 
 	own := g.cluster()
-	// An earlier poll can only postpone a move, never cause one.
+	// An earlier poll can only postpone the verdict Replaced, never cause it.
 	recent := g.poll.Reports != nil && g.rt.Since(g.polledAt) < pollInterval
 	if recent && own != nil && Decide(own, node, g.poll) == Refuse {
 		return refusal(own, node)
@@ -352,8 +357,8 @@ func (g *Guard) decide(ctx context.Context, address string, node Report) error {
 	g.polledAt = g.rt.Now()
 
 	switch Decide(own, node, p) {
-	case Follow:
-		g.follow(node)
+	case Stay:
+		g.choose(node)
 		return nil
 	case Replaced:
 		return ErrReplaced
@@ -364,12 +369,10 @@ func (g *Guard) decide(ctx context.Context, address string, node Report) error {
 	return refusal(own, node)
 }
 
-func (g *Guard) follow(node Report) {
+// choose makes the cluster of a node the client's first.
+func (g *Guard) choose(node Report) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.own != nil {
-		g.moves++
-	}
 	g.own = &node
 	g.setMembers(node.Members)
 }

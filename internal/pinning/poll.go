@@ -21,24 +21,19 @@ const (
 	pollInterval = 250 * time.Millisecond
 	// maxPolled bounds the given addresses of a poll, and also the members' addresses.
 	maxPolled = 32
-	// maxRepeats bounds Poll.Repeats. They begin repeatInterval apart, so that a poll which
-	// finds the client's cluster soon makes only a few.
-	maxRepeats     = 32
-	repeatInterval = 10 * time.Millisecond
 )
 
 // pollAbout collects the reports for a decision about the node at an address. It ends as
 // soon as further reports cannot change that.
 func (g *Guard) pollAbout(ctx context.Context, own *Report, address string, node Report) Poll {
 	g.mu.Lock()
-	members, wasMember := g.members, g.wasMember
+	members := g.members
 	g.mu.Unlock()
 	given, unresolved := g.resolveAll(ctx, g.timeout(ctx, own), members)
 	p := Poll{
 		Given:      sample(given),
 		Members:    sample(members),
 		Unresolved: unresolved,
-		WasMember:  wasMember,
 		Reports:    map[string]Report{address: node},
 	}
 	// This begins after the lookups, so that a slow one does not make all nodes seem silent.
@@ -67,16 +62,11 @@ func (g *Guard) pollAbout(ctx context.Context, own *Report, address string, node
 
 	type response struct {
 		address string
-		repeat  bool
 		report  Report
 		err     error
 	}
 	others := slices.DeleteFunc(unique(slices.Concat(p.Given, p.Members)), func(a string) bool { return a == address })
-	var repeats []string
-	if own != nil {
-		repeats = p.addressesToRepeat()
-	}
-	responses := make(chan response, len(others)+len(repeats))
+	responses := make(chan response, len(others))
 	var requests sched.WaitGroup
 	for _, other := range others {
 		requests.Go(g.rt, func() {
@@ -84,47 +74,15 @@ func (g *Guard) pollAbout(ctx context.Context, own *Report, address string, node
 			responses <- response{address: other, report: r, err: err}
 		})
 	}
-	for i, given := range repeats {
-		requests.Go(g.rt, func() {
-			r := response{repeat: true}
-			if r.err = g.sleep(ctx, time.Duration(i)*repeatInterval); r.err == nil {
-				r.report, r.err = fetch(given)
-			}
-			responses <- r
-		})
-	}
-	for pending := len(others) + len(repeats); pending > 0 && !decided(); pending-- {
-		switch r := <-sched.Wait(g.rt, responses); {
-		case r.err != nil: // the address counts as silent
-		case r.repeat:
-			p.Repeats = append(p.Repeats, r.report)
-		default:
+	for pending := len(others); pending > 0 && !decided(); pending-- {
+		// After an error, the address counts as silent.
+		if r := <-sched.Wait(g.rt, responses); r.err == nil {
 			p.Reports[r.address] = r.report
 		}
 	}
 	cancel()
 	requests.Wait(g.rt)
 	return p
-}
-
-// addressesToRepeat returns the address of each connection for Poll.Repeats.
-func (p Poll) addressesToRepeat() []string {
-	balancers := slices.DeleteFunc(slices.Clone(p.Given), func(a string) bool { return slices.Contains(p.Members, a) })
-	if len(balancers) == 0 {
-		return nil
-	}
-	return slices.Repeat(balancers, maxRepeats)[:maxRepeats]
-}
-
-// sleep returns nil after a time, or the error of ctx if that ends first.
-func (g *Guard) sleep(ctx context.Context, d time.Duration) error {
-	timer := g.rt.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-sched.Case(g.rt, timer.C):
-	case <-sched.Wait(g.rt, ctx.Done()):
-	}
-	return ctx.Err()
 }
 
 func (g *Guard) timeout(ctx context.Context, own *Report) time.Duration {

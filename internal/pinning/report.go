@@ -1,18 +1,21 @@
 // Package pinning keeps a client with its cluster.
 //
 // Unrelated clusters can have the same name, origin and node IDs, and addresses are
-// reused. Only the random IDs of their data directories tell them apart. So a client
-// opens all its connections through a [Guard], which remembers those IDs. [Decide] is
-// the rule, and docs/build/replicated.md states it for users.
+// reused. So a client opens all its connections through a [Guard], which remembers the
+// cluster ID. Until a cluster that began with data has one, the random IDs of its data
+// directories stand for it. [Decide] is the rule, and docs/build/replicated.md states it
+// for users.
 package pinning
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"net"
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -32,10 +35,12 @@ const (
 
 // Report is what a node knows about its cluster. It is sent as JSON.
 //
-// A handshake supplies a part of one: Node, Origin, and the node's own directory.
+// A handshake supplies a part of one: Node, ClusterID, Origin, and the node's own directory.
 type Report struct {
 	Node   machine.NodeID `json:"node"`
 	Origin string         `json:"origin"`
+	// ClusterID is "" if the node has none yet.
+	ClusterID string `json:"cluster_id,omitempty"`
 	// Initial lists the initial members.
 	Initial []machine.NodeID `json:"initial"`
 	// Directories has the directory IDs of the node, and of its current and former peers.
@@ -53,8 +58,8 @@ func (r Report) Send(rt *sched.Scheduler, conn net.Conn) {
 	_ = json.NewEncoder(conn).Encode(r) // the client reports what is missing
 }
 
-// established reports whether the node has met enough peers for a quorum. One that has
-// not may be on an empty disk that its peers will reject.
+// established reports whether the node has met enough peers for a quorum. Any two such
+// nodes of a cluster know a common directory.
 func (r Report) established() bool { return 2*len(r.Directories) > len(r.Initial) }
 
 // lists reports whether r has the other node's own directory.
@@ -82,8 +87,10 @@ func (r Report) compare(other Report) (equal, different int) {
 func (r Report) includes(other Report) bool {
 	equal, different := r.compare(other)
 	switch {
-	case r.Origin != other.Origin:
+	case r.Origin != other.Origin, clusterid.Differ(r.ClusterID, other.ClusterID):
 		return false
+	case r.ClusterID != "" && r.ClusterID == other.ClusterID:
+		return true
 	case r.lists(other):
 		return true
 	case equal > 0 || different > 0:
@@ -107,6 +114,7 @@ func (r Report) recoveredFrom(other Report) bool {
 
 // with returns what a client knows after it has accepted another node of its cluster.
 func (r Report) with(other Report) Report {
+	other.ClusterID = cmp.Or(r.ClusterID, other.ClusterID)
 	if len(r.Directories) > maxDirectories {
 		return other
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -49,20 +50,12 @@ func TestDecide(t *testing.T) {
 		recovered = alone(2, "b", datadir.RecoveredOrigin("", "random"))
 		unrelated = alone(2, "y", datadir.RecoveredOrigin("", "random"))
 	)
-	moved := found("s", at{"s": other})
-	moved.WasMember = true
-	// balanced returns a poll whose connections to one given address have reached these nodes.
-	balanced := func(first Report, repeats ...Report) Poll {
-		p := found("s", at{"s": first})
-		p.Repeats = repeats
-		return p
+	withID := func(r Report, id string) Report {
+		r.ClusterID = id
+		return r
 	}
-	second := numbered(2, "xyz")
-	single := balanced(alone(1, "x", ""))
-	single.Members = []string{"p"}
-	successor, neighbor := other, other
-	successor.Members = []string{"p", "q", "t"}
-	neighbor.Members = []string{"p", "t", "u"}
+	created := withID(own, clusterid.ForInit(own.Directories))
+	agreed := withID(own, clusterid.ForData("", own.Directories))
 
 	for name, test := range map[string]struct {
 		own  *Report
@@ -78,37 +71,35 @@ func TestDecide(t *testing.T) {
 		"other founders":                     {own: new(numbered(1, "a")), node: alone(7, "x", ""), want: Refuse},
 		"a stranger that has met one member": {own: &own, node: numbered(3, "ayz"), want: Refuse},
 
+		"the same ID":               {own: &created, node: withID(numbered(9, "--------i"), created.ClusterID), want: Stay},
+		"another ID":                {own: &created, node: withID(own, clusterid.ForInit(other.Directories)), want: Refuse},
+		"no ID, after an init":      {own: &created, node: own, want: Refuse},
+		"an init, after no ID":      {own: new(numbered(1, "a")), node: withID(numbered(2, "-yz"), created.ClusterID), want: Refuse},
+		"an ID that is agreed on":   {own: &own, node: agreed, want: Stay},
+		"a member that lacks it":    {own: &agreed, node: own, want: Stay},
+		"a stranger that lacks one": {own: &agreed, node: other, want: Refuse},
+
 		"a stranger at one address":         {&own, other, found("pqr", at{"r": other}), Refuse},
 		"at the only given member":          {&own, other, found("p", at{"p": other}), Refuse},
-		"at the only given, former member":  {&own, other, moved, Refuse},
 		"at one of two given":               {&own, other, found("st", at{"s": other}), Refuse},
 		"at most, while the own one runs":   {&own, other, found("pqr", at{"pq": other, "r": own}), Refuse},
 		"two strangers":                     {&own, other, found("pqr", at{"p": other, "q": numbered(1, "uvw")}), Refuse},
 		"an empty disk behind a balancer":   {&own, empty, found("s", at{"s": empty}), Refuse},
-		"founded again at the members":      {&own, other, found("p", at{"pq": other}), Follow},
-		"founded again at the given":        {&own, other, found("stu", at{"s": other, "t": second}), Follow},
-		"founded again behind a balancer":   {&own, other, balanced(other, other, second), Follow},
-		"one node, founded again behind it": {new(alone(1, "a", "")), alone(1, "x", ""), single, Follow},
-		"one stranger behind a balancer":    {&own, other, balanced(other, other), Refuse},
-		"founded again behind a proxy":      {&own, successor, balanced(successor, successor), Follow},
-		"one reused address behind a proxy": {&own, neighbor, balanced(neighbor, neighbor), Refuse},
-		"a copy with the same addresses":    {&own, successor, balanced(successor, own), Refuse},
-		"one stranger behind two balancers": {&own, other, found("st", at{"st": other}), Refuse},
-		"both clusters behind a balancer":   {&own, other, balanced(other, second, own), Refuse},
-		"restored behind a balancer":        {&own, restored, balanced(restored), Replaced},
-		"restored beside the own one there": {&own, restored, balanced(restored, own), Refuse},
+		"created again at the members":      {&own, other, found("p", at{"pq": other}), Replaced},
+		"created again at the given":        {&own, other, found("stu", at{"st": other}), Replaced},
+		"a stranger behind a balancer":      {&own, other, found("s", at{"s": other}), Refuse},
 		"restored at most addresses":        {&own, restored, found("pqr", at{"pq": restored}), Replaced},
 		"restored at one address":           {&own, restored, found("pqr", at{"p": restored}), Refuse},
 		"recovered from one member":         {&own, recovered, found("pqr", at{"q": recovered}), Replaced},
 		"recovered, while the own one runs": {&own, recovered, found("pqr", at{"q": recovered, "r": own}), Refuse},
 		"recovered from a stranger":         {&own, unrelated, found("pqr", at{"q": unrelated}), Refuse},
 
-		"first: the only response":          {nil, own, found("pqr", at{"p": own}), Follow},
-		"first: the majority":               {nil, own, found("pqr", at{"p": other, "qr": own}), Follow},
+		"first: the only response":          {nil, own, found("pqr", at{"p": own}), Stay},
+		"first: the majority":               {nil, own, found("pqr", at{"p": other, "qr": own}), Stay},
 		"first: the minority":               {nil, other, found("pqr", at{"p": other, "qr": own}), Refuse},
 		"first: a tie":                      {nil, own, found("pqr", at{"p": other, "q": own}), Refuse},
-		"first: beside an empty disk":       {nil, own, found("pqr", at{"p": empty, "q": own}), Follow},
-		"first: recovered, with a leftover": {nil, recovered, found("pqr", at{"p": own, "q": recovered}), Follow},
+		"first: beside an empty disk":       {nil, own, found("pqr", at{"p": empty, "q": own}), Stay},
+		"first: recovered, with a leftover": {nil, recovered, found("pqr", at{"p": own, "q": recovered}), Stay},
 		"first: that leftover":              {nil, own, found("pqr", at{"p": own, "q": recovered}), Refuse},
 	} {
 		t.Run(name, func(t *testing.T) { require.Equal(t, test.want, Decide(test.own, test.node, test.poll)) })

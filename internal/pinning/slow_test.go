@@ -58,7 +58,7 @@ func TestAFailedLookupDoesNotMoveAClient(t *testing.T) {
 			require.NoError(t, err)
 			w.stop("p0", "p1", "p2")
 			w.found("s0", "s1", "p2")
-			require.ErrorContains(t, c.add(w.soon(), "refused"), "another cluster with the same name")
+			require.ErrorContains(t, c.add(w.soon(), "refused"), "another cluster")
 
 			w.stop("s0", "s1", "p2")
 			w.restart(disks, "p0", "p1", "p2")
@@ -76,7 +76,7 @@ func TestASlowLookupDoesNotHideTheMembers(t *testing.T) {
 		require.NoError(t, err)
 		w.stop("p0", "p1", "p2")
 		w.found("p0", "p1", "p2")
-		w.requireWritesTo(c, "second", "p0", "p1", "p2")
+		require.ErrorContains(t, c.add(w.soon(), "refused"), "created again after this client connected")
 	})
 }
 

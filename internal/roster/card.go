@@ -27,8 +27,6 @@ type card struct {
 	// Neighbors are the addresses of the nodes that have just responded to it,
 	// except for those of other clusters.
 	Neighbors []string `json:"neighbors,omitempty"`
-	// Founder is record.Founder.
-	Founder machine.NodeID `json:"founder,omitempty"`
 	registry
 }
 
@@ -49,7 +47,7 @@ func (c *card) ignores(other card) bool {
 
 // clusterOf returns the cluster of a node that knows these directory IDs. It keeps them.
 func clusterOf(id host.Identity, directories map[machine.NodeID]string) clusterid.Cluster {
-	c := clusterid.Cluster{Origin: id.Origin, Nodes: id.Nodes}
+	c := clusterid.Cluster{ID: id.ClusterID, Origin: id.Origin, Nodes: id.Nodes}
 	if len(id.Nodes) == 1 {
 		c.Directory = directories[id.Nodes[0]]
 		return c
@@ -77,8 +75,6 @@ type survey struct {
 	incompatible error
 	// failures describe the requests that have failed.
 	failures []string
-	// blind means that no lookup of a seed has had an answer, and no node has responded.
-	blind bool
 	// seeds and selfSeeded are the clusterid.Facts of the same names.
 	seeds      int
 	selfSeeded bool

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 )
 
 // Naming has the fields of replicated.Naming, which documents them.
@@ -20,12 +21,11 @@ type Naming struct {
 	Founders  []string
 	Advertise string
 	Insecure  bool
-	JoinOnly  bool
 }
 
 // Set reports whether any field is set.
 func (n Naming) Set() bool {
-	return n.Name != "" || len(n.Seeds) > 0 || len(n.Founders) > 0 || n.Advertise != "" || n.Insecure || n.JoinOnly
+	return n.Name != "" || len(n.Seeds) > 0 || len(n.Founders) > 0 || n.Advertise != "" || n.Insecure
 }
 
 // Config configures a named node. The other fields are those of host.Config.
@@ -39,6 +39,8 @@ type Config struct {
 	// Data describes the service's groups, and Receipt is that of the last HandOver.
 	Data    Data
 	Receipt Receipt
+	// Rule is that of the service.
+	Rule creation.Rule
 }
 
 const (

@@ -1,5 +1,5 @@
 // Package roster runs named nodes: nodes that all start with the same
-// configuration, and found, join and leave their cluster by themselves.
+// configuration, and join and leave their cluster by themselves. An init creates it.
 //
 // Nodes exchange cards, on which each describes itself. Two deterministic
 // functions turn cards into decisions: clusterid.Decide tells a node to which
@@ -10,6 +10,6 @@
 // A service calls [Enter] before it opens its host, [Roster.Opened],
 // [Roster.Arrive] and [Roster.CheckLog] before it starts a group, [Roster.Run] while
 // it serves, and [Roster.Leave] before it stops. A removed node may have to call
-// [Roster.HandOver] before it erases its data. The protocol is specified in
-// spec/roster.
+// [Roster.HandOver] before it erases its data. The rules are specified in
+// spec/clusterid and spec/roster.
 package roster

@@ -15,7 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/clusterid"
-	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/private"
@@ -23,19 +23,16 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-const (
-	// loneTime is how long the only founder looks for a cluster before it founds one,
-	// and how long a restored node looks for other restores.
-	loneTime = 3 * time.Second
-	// reportInterval is the time between two warnings of a node that waits.
-	reportInterval = 10 * time.Second
-)
+// reportInterval is the time between two warnings of a node that waits.
+const reportInterval = 10 * time.Second
 
 // Start has the fields of host.Config that a named node finds out by itself.
 type Start struct {
 	ID    machine.NodeID
 	Peers map[machine.NodeID]string
 	Join  bool
+	// Rule lets the host store its identity at once.
+	Rule creation.Rule
 	// HandOver means that the node was removed, and opens its host only for
 	// [Roster.HandOver].
 	HandOver bool
@@ -46,7 +43,7 @@ type Start struct {
 const unknownAddress = "0.0.0.0:0"
 
 // Enter finds out how the node's host must start. A node without data waits
-// until it can found or join a cluster, or until ctx ends.
+// until it can join a cluster, or an init has created one, or until ctx ends.
 func Enter(ctx context.Context, c Config) (_ *Roster, _ Start, err error) {
 	defer func() { err = fileerr.Explain(err) }()
 	if err := c.complete(); err != nil {
@@ -63,7 +60,13 @@ func Enter(ctx context.Context, c Config) (_ *Roster, _ Start, err error) {
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
 	c.Logger = c.Logger.With("name", c.Name)
-	r := &Roster{rt: sched.Of(c.Folder, c.Network), config: c, urgent: make(chan struct{}, 1), leads: map[string]bool{}}
+	r := &Roster{
+		rt:     sched.Of(c.Folder, c.Network),
+		config: c,
+		urgent: make(chan struct{}, 1),
+		inits:  make(chan initCall, maxInits),
+		leads:  map[string]bool{},
+	}
 	if err := r.load(); err != nil {
 		return nil, Start{}, fmt.Errorf("the data directory %s: %w", c.Dir, err)
 	}
@@ -73,10 +76,12 @@ func Enter(ctx context.Context, c Config) (_ *Roster, _ Start, err error) {
 
 func (r *Roster) enter(ctx context.Context) (Start, error) {
 	c := &r.config
+	_ = r.explain(errors.New("it is starting"))
+	closing := make(chan struct{})
 	// The lobby is no member, so it has an ID of its own. Only a certificate with
 	// the role "peer" is valid for that.
 	listener, err := transport.Start(transport.Config{
-		Self: r.newID(), Cluster: c.Cluster, Listen: c.Listen, Network: c.Network, TLS: c.TLS, Handler: lobby{r}, Logger: quiet,
+		Self: r.newID(), Cluster: c.Cluster, Listen: c.Listen, Network: c.Network, TLS: c.TLS, Handler: lobby{r, closing}, Logger: quiet,
 	})
 	if errors.Is(err, transport.WrongRole) {
 		return Start{}, fmt.Errorf("a named node has %w: its certificate needs the URI tenet://cluster/%s/peer", transport.WrongRole, c.Cluster)
@@ -84,27 +89,41 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 		return Start{}, err
 	}
 	defer func() { _ = listener.Close() }() // it has sent nothing
-	began, reported, why := r.rt.Now(), r.rt.Now(), "no node has responded"
-	for s := r.survey(ctx); ctx.Err() == nil; s = r.survey(ctx) {
-		if s.blind {
-			began = r.rt.Now()
+	defer close(closing)                    // first, because Close waits for the handlers
+
+	reported := r.rt.Now()
+	why := errors.New("no node has responded")
+	for {
+		// A request counts only for a survey that begins after it.
+		call := r.takeInit()
+		s := r.survey(ctx)
+		if ctx.Err() != nil {
+			call.respond(creation.Response{Obstacle: "the node is stopping"})
+			return Start{}, fmt.Errorf("the node %q was waiting for its cluster: %w: %w", c.Name, why, ctx.Err())
 		}
-		d, err := r.decide(s, r.rt.Since(began) >= loneTime)
+		d, err := r.decide(s, call.request.Accepted)
 		if err != nil {
+			call.respond(creation.Response{Obstacle: err.Error(), IsLasting: true})
 			return Start{}, err
 		}
 		if d.Action != clusterid.Wait {
+			// The init asks again, and the host then responds for its cluster.
+			call.respond(creation.Response{Obstacle: "the node is starting"})
 			return r.start(d, s)
 		}
-		why = strings.Join(append([]string{d.Reason.Error()}, s.failures[:min(len(s.failures), 3)]...), "; ")
+		if failures := s.failures[:min(len(s.failures), 3)]; len(failures) > 0 {
+			d.Reason = fmt.Errorf("%w; %s", d.Reason, strings.Join(failures, "; "))
+		}
+		call.respond(creation.Waits(d))
+
+		why = r.explain(d.Reason)
 		if r.rt.Since(reported) >= reportInterval {
-			c.Logger.Warn("the node is waiting for its cluster", "reason", why)
+			c.Logger.Warn("the node is waiting for its cluster", "reason", why.Error())
 			r.warnOfLoopback(ctx, listener.Address())
 			reported = r.rt.Now()
 		}
 		r.pause(ctx, busyInterval)
 	}
-	return Start{}, fmt.Errorf("the node %q was waiting for its cluster: %s: %w", c.Name, why, ctx.Err())
 }
 
 // warnOfLoopback explains why nodes that wait for each other may never meet. A node
@@ -123,26 +142,20 @@ func (r *Roster) warnOfLoopback(ctx context.Context, bound net.Addr) {
 }
 
 // decide acts on one survey of a node that has not started, until it can start or must
-// wait.
-func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
-	yielded, err := datadir.HasRivals(r.config.Folder)
-	if err != nil {
-		return clusterid.Decision{}, err
-	}
+// wait. accepted is clusterid.Facts.Accepted.
+func (r *Roster) decide(s survey, accepted string) (clusterid.Decision, error) {
 	self := r.card()
 	facts := clusterid.Facts{
 		Stage:        clusterid.Entering,
 		Self:         self.Report,
-		JoinOnly:     r.config.JoinOnly,
+		SelfCreates:  r.selfCreates(),
+		Accepted:     accepted,
 		Seeds:        s.seeds,
 		SelfSeeded:   s.selfSeeded,
-		Blind:        s.blind,
 		Mute:         s.mute,
 		Incompatible: cmp.Or(s.incompatible, r.incompatibleCaller()),
-		Patient:      patient,
 		Removed:      self.with(within(self.Cluster, s.cards)).removed(self.ID),
 		Outdated:     r.stored.Overtaken || r.outdated(),
-		Yielded:      yielded,
 	}
 	if facts.Removed {
 		var err error
@@ -161,12 +174,7 @@ func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 		if err := vacate(); err != nil {
 			return d, err
 		}
-		return r.decide(s, patient) // as an empty node, so this happens once
-	}
-	if d.Proposal != nil {
-		r.mu.Lock()
-		r.proposal = d.Proposal
-		r.mu.Unlock()
+		return r.decide(s, accepted) // as an empty node, so this happens once
 	}
 	next := r.stored
 	if d.Met.Exists() {
@@ -197,6 +205,7 @@ func (r *Roster) start(d clusterid.Decision, s survey) (Start, error) {
 	others := where(s.cards, func(c card) bool { return !c.Cluster.Rivals(cluster) })
 
 	start := Start{ID: next.ID, Peers: map[machine.NodeID]string{}, Join: d.Action == clusterid.Join}
+	start.Rule = creation.Rule{Mode: creation.AtOnce, ClusterID: cluster.ID}
 	// A founder lists all initial members, because a host takes them from Peers until a
 	// start has succeeded.
 	if cluster.Origin == "" && slices.Contains(cluster.Nodes, next.ID) {
@@ -251,15 +260,21 @@ func (r *Roster) Opened(h *host.Host) error {
 var quiet = slog.New(slog.DiscardHandler)
 
 // lobby serves the node's card until its host listens.
-type lobby struct{ *Roster }
+type lobby struct {
+	*Roster
+	closing <-chan struct{}
+}
 
 func (lobby) Message(machine.NodeID, uint64, []byte)      {}
 func (lobby) Part(machine.NodeID, uint64, []byte, []byte) {}
 
 func (l lobby) Serve(kind string, conn net.Conn) {
-	if kind == cardKind {
+	switch kind {
+	case cardKind:
 		l.answer(conn)
-	} else {
+	case creation.Kind:
+		l.serveInit(conn)
+	default:
 		conn.Close()
 	}
 }

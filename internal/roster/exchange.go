@@ -79,9 +79,6 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 		}
 	}
 	slices.SortStableFunc(s.cards, func(a, b card) int { return cmp.Compare(a.ID, b.ID) })
-	// One failure is not enough: the lookup of a misspelled seed may fail forever.
-	answered := len(unresolved) < len(r.config.Seeds) || slices.ContainsFunc(unresolved, noSuchName)
-	s.blind = !answered && len(s.cards) == 0
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -123,13 +120,6 @@ func (r *Roster) follow(c card) {
 // resolver is a transport.Network that has its own DNS.
 type resolver interface {
 	LookupHost(ctx context.Context, host string) ([]string, error)
-}
-
-// noSuchName reports whether a lookup has failed with the answer that the name has
-// no address. That is so for a Service of Kubernetes until its first pod is listed.
-func noSuchName(err error) bool {
-	var dns *net.DNSError
-	return errors.As(err, &dns) && dns.IsNotFound
 }
 
 // resolve returns all addresses of all seeds.
@@ -226,9 +216,8 @@ func (r *Roster) answer(conn net.Conn) {
 	if rival {
 		r.rival, r.rivalAt = theirs, r.rt.Now()
 	}
-	newSeeker := rival && r.noteSeeker(theirs)
 	r.mu.Unlock()
-	if newSeeker || !known && !rival && !stranger {
+	if !known && !rival && !stranger {
 		r.hurry()
 	}
 	_ = json.NewEncoder(conn).Encode(self) // the caller reports it

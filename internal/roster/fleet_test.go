@@ -60,10 +60,13 @@ type fleet struct {
 	count    int  // of the commands
 	faulty   bool // Apply panics on the nodes that start
 
+	operators sync.WaitGroup
+
 	mu     sync.Mutex
 	starts int
 	// lookup, if set, replaces the DNS.
 	lookup func() ([]string, error)
+	admin  *transport.TLS // for an init
 	hosts  map[rune]string
 	disks  map[rune]*disktest.Disk
 	nodes  map[rune]*replicated.Node
@@ -77,7 +80,31 @@ func withFleet(t *testing.T, test func(*testing.T, *fleet)) {
 		f.template.SegmentBytes = 1 << 14
 		f.template.Naming = replicated.Naming{Seeds: []string{"all:1"}, Founders: []string{"a", "b", "c"}, Insecure: true}
 		defer func() { f.stop(string(slices.Collect(maps.Keys(f.nodes)))) }()
+		f.initOnce()
 		test(t, f)
+	})
+}
+
+// initOnce has an operator create a cluster as soon as all founders run, and are empty.
+func (f *fleet) initOnce() {
+	ctx := f.t.Context()
+	f.t.Cleanup(f.operators.Wait)
+	f.operators.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
+			f.mu.Lock()
+			hosts, admin := slices.Sorted(maps.Values(f.hosts)), f.admin
+			f.mu.Unlock()
+			if len(hosts) == 0 {
+				continue
+			}
+			soon, cancel := context.WithTimeout(ctx, 3*time.Second)
+			_, err := replicated.Init(soon, hosts[0]+":1", replicated.ClientConfig{TLS: admin, Network: f.net.Host("operator")})
+			cancel()
+			if err == nil {
+				return
+			}
+			f.t.Log(err)
+		}
 	})
 }
 
@@ -99,6 +126,12 @@ func (n withDNS) LookupHost(_ context.Context, name string) ([]string, error) {
 		return n.lookup()
 	}
 	return slices.Sorted(maps.Values(n.hosts)), nil
+}
+
+func (f *fleet) setAdmin(certificate *transport.TLS) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.admin = certificate
 }
 
 // fixDNS makes each lookup return an error, until repair is called.

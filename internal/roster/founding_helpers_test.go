@@ -80,9 +80,8 @@ func (f *fleet) recover(name rune) {
 	f.start(string(name))
 }
 
-// rollBack restarts a follower on a copy of its disk that lacks acknowledged
-// entries. It calls before while that node is down.
-func (f *fleet) rollBack(before func(follower rune)) rune {
+// rollBack leaves a follower down, with a copy of its disk that lacks acknowledged entries.
+func (f *fleet) rollBack() rune {
 	f.start("abc")
 	f.settle()
 	name := 'a'
@@ -98,7 +97,5 @@ func (f *fleet) rollBack(before func(follower rune)) rune {
 	f.crash(string(name))
 	f.disks[name] = disktest.New(1)
 	require.NoError(f.t, image.Write(f.disks[name].Folder()))
-	before(name)
-	f.start(string(name))
 	return name
 }

@@ -5,7 +5,6 @@ package roster_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -28,19 +27,6 @@ func withEachLog(t *testing.T, test func(*testing.T, *fleet)) {
 				f.template.Log = log
 				test(t, f)
 			})
-		})
-	}
-}
-
-func TestAFailedLookupIsNoAnswer(t *testing.T) {
-	for _, failure := range []error{errServerFailure, context.DeadlineExceeded} {
-		withFleet(t, func(t *testing.T, f *fleet) {
-			f.loseLoneFounder()
-			repair := f.fixDNS(failure)
-			require.ErrorContains(t, f.try('a', f.config('a')), "a lookup of the seeds has failed")
-			repair()
-			f.start("a")
-			f.settle()
 		})
 	}
 }
@@ -70,69 +56,20 @@ func TestAFounderWhoseLookupsAllFailFoundsWithThoseThatCallIt(t *testing.T) {
 	})
 }
 
-func TestALoneFounderWaitsWhileAllItsSeedsFail(t *testing.T) {
-	withFleet(t, func(t *testing.T, f *fleet) {
-		f.template.Naming.Seeds = []string{"all:1", brokenSeed}
-		f.loseLoneFounder()
-		repair := f.fixDNS(errServerFailure)
-		require.ErrorContains(t, f.try('a', f.config('a')), "a lookup of the seeds has failed")
-		repair()
-		f.start("a")
-		f.settle()
-	})
-}
-
-func TestJoinOnlyForbidsFoundingOnSilence(t *testing.T) {
-	withFleet(t, func(t *testing.T, f *fleet) {
-		f.loseLoneFounder()
-		f.template.Naming.JoinOnly = true
-		repair := f.fixDNS(errNoSuchName)
-		require.ErrorContains(t, f.try('a', f.config('a')), "-join-only")
-		repair()
-		f.start("a")
-		f.settle()
-	})
-}
-
-func TestAClusterFoundedOnSilenceStopsForGood(t *testing.T) {
-	withFleet(t, func(t *testing.T, f *fleet) {
-		f.loseLoneFounder()
-		repair := f.fixDNS(errNoSuchName)
-		f.start("a")
-		f.supervise("a")
-		repair()
-		f.await("a stops", 15*time.Second, func() bool { return f.nodes['a'].Err() != nil })
-		require.ErrorIs(t, f.nodes['a'].Err(), host.ErrTwoClusters)
-		f.stop("a")
-		require.ErrorIs(t, f.try('a', f.config('a')), host.ErrTwoClusters)
-		f.supervise("bc")
-
-		f.stop("bc")
-		require.ErrorIs(t, f.try('a', f.config('a')), host.ErrTwoClusters, "while the others are down")
-		delete(f.disks, 'a')
-		f.start("bc")
-		f.start("a")
-		f.settle()
-	})
-}
-
-func TestAnOlderClusterWithoutAQuorumStopsNoNode(t *testing.T) {
-	withFleet(t, func(t *testing.T, f *fleet) {
-		f.loseLoneFounder()
-		f.crash("bc")
-		f.start("a")
-		f.start("b")
-		time.Sleep(time.Minute) // virtual
-		f.supervise("a")
-		require.NoError(t, f.nodes['b'].Err())
-		for _, name := range "ab" {
-			require.Contains(t, strings.Join(f.status(name).Warnings, ""), "different clusters")
-		}
-
-		f.start("c")
-		f.await("a stops", 15*time.Second, func() bool { return f.nodes['a'].Err() != nil })
-		f.supervise("bc")
-	})
+func TestAWipedFounderNeverFoundsOnSilence(t *testing.T) {
+	for _, failure := range []error{errNoSuchName, errServerFailure, context.DeadlineExceeded} {
+		withFleet(t, func(t *testing.T, f *fleet) {
+			f.loseLoneFounder()
+			f.crash("bc")
+			repair := f.fixDNS(failure)
+			err := f.try('a', f.config('a'))
+			require.ErrorIs(t, err, host.ErrNoCluster)
+			require.ErrorContains(t, err, "Is its volume mounted?")
+			repair()
+			f.start("abc")
+			f.settle()
+		})
+	}
 }
 
 func TestANodeThatHasMetDataNeverFounds(t *testing.T) {
@@ -149,12 +86,10 @@ func TestANodeThatHasMetDataNeverFounds(t *testing.T) {
 }
 
 func TestARestoreOnSeveralNodesGivesOneCluster(t *testing.T) {
-	for _, c := range []struct{ restored, starts string }{{"abc", "abc"}, {"bc", "abc"}, {"c", "abc"}, {"abc", "c ab"}, {"abc", "bc a"}} {
+	for _, restored := range []string{"abc", "bc", "c"} {
 		withFleet(t, func(_ *testing.T, f *fleet) {
-			f.restoreOn(c.restored)
-			for names := range strings.FieldsSeq(c.starts) {
-				f.start(names)
-			}
+			f.restoreOn(restored)
+			f.start("abc")
 			f.settle()
 		})
 	}
@@ -171,67 +106,26 @@ func (n staleDNS) LookupHost(context.Context, string) ([]string, error) { return
 func TestARestoredNodeGivesWayToOneThatOnlyCallsIt(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
 		f.restoreOn("ab")
-		configs := map[rune]replicated.Config{'a': f.config('a'), 'b': f.config('b')}
+		configs := map[rune]replicated.Config{'a': f.config('a'), 'b': f.config('b'), 'c': f.config('c')}
 		b := configs['b']
 		b.Network = staleDNS{b.Network, f.hosts['b']}
 		configs['b'] = b
-		f.each("ab", func(name rune) { assert.NoError(t, f.try(name, configs[name])) })
+		f.each("abc", func(name rune) { assert.NoError(t, f.try(name, configs[name])) })
 		require.True(t, f.hasSetAside('b'), "b has not started a cluster of its own")
 	})
 }
 
-func TestWithJoinOnlyARestoredNodeWaitsForTheFounders(t *testing.T) {
+func TestARestoredNodeWaitsForTheFounders(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
 		f.restoreOn("abc")
-		f.template.Naming.JoinOnly = true
 		repair := f.fixDNS(errNoSuchName)
 		f.each("abc", func(name rune) {
-			assert.ErrorContains(t, f.try(name, f.config(name)), "may have restored the same backup")
+			assert.ErrorContains(t, f.try(name, f.config(name)), "may have other data, but does not respond")
 		})
 		repair()
 		f.start("abc")
 		f.settle()
 		require.True(t, f.hasSetAside('b'))
-	})
-}
-
-func TestOneOfSeveralRestoresThatHaveStartedGoesOn(t *testing.T) {
-	withFleet(t, func(t *testing.T, f *fleet) {
-		backup := f.backUpAndWipe()
-		repair := f.fixDNS(errNoSuchName)
-		for _, name := range "cba" {
-			f.restore(name, backup)
-			f.start(string(name))
-		}
-		repair()
-		f.await("the later ones stop", 15*time.Second, func() bool {
-			return errors.Is(f.nodes['a'].Err(), host.ErrTwoClusters) && errors.Is(f.nodes['b'].Err(), host.ErrTwoClusters)
-		})
-		f.supervise("c")
-	})
-}
-
-// The restored clusters have exactly the same age.
-func TestOneOfSeveralSimultaneousRestoresGoesOn(t *testing.T) {
-	withFleet(t, func(t *testing.T, f *fleet) {
-		backup := f.backUpAndWipe()
-		repair := f.fixDNS(errNoSuchName)
-		for _, name := range "abc" {
-			f.restore(name, backup)
-		}
-		f.start("abc")
-		repair()
-		running := func() (names string) {
-			for _, name := range "abc" {
-				if !errors.Is(f.nodes[name].Err(), host.ErrTwoClusters) {
-					names += string(name)
-				}
-			}
-			return names
-		}
-		f.await("all but one stop", 30*time.Second, func() bool { return len(running()) <= 1 })
-		require.Len(t, running(), 1)
-		f.supervise(running())
 	})
 }
 
@@ -244,7 +138,7 @@ func TestARestoreBesideARunningClusterNeverServes(t *testing.T) {
 		require.NoError(t, f.nodes['a'].Backup(t.Context(), &backup))
 		f.wipe("a")
 		f.restore('a', backup.Bytes())
-		require.ErrorIs(t, f.try('a', f.config('a')), host.ErrTwoClusters)
+		require.ErrorContains(t, f.try('a', f.config('a')), "has the data of another cluster")
 		f.supervise("bc")
 	})
 }
@@ -275,11 +169,13 @@ func TestAFormerMajorityGivesWayToARecoveredNode(t *testing.T) {
 
 func TestAnOldCopyIsReplaced(t *testing.T) {
 	withEachLog(t, func(t *testing.T, f *fleet) {
-		name := f.rollBack(func(rune) {})
-		old := f.status(name).ID
-		f.restartStopped(string(name), host.ErrRejected)
+		name := f.rollBack()
+		old, err := host.ReadIdentity(f.disks[name].Folder())
+		require.NoError(t, err)
+		require.ErrorIs(t, f.try(name, f.config(name)), host.ErrRejected)
+		f.start(string(name))
 		f.settle()
-		require.NotEqual(t, old, f.status(name).ID)
+		require.NotEqual(t, old.Node, f.status(name).ID)
 		require.True(t, f.hasSetAside(name))
 	})
 }
@@ -322,23 +218,23 @@ func TestACopyFromBeforeTheAdmissionIsReplaced(t *testing.T) {
 		f.crash("d")
 		f.disks['d'] = disktest.New(1)
 		require.NoError(t, image.Write(f.disks['d'].Folder()))
+		require.ErrorIs(t, f.try('d', f.config('d')), host.ErrRejected)
 		f.start("d")
-		f.restartStopped("d", host.ErrRejected)
 		f.settle()
 	})
 }
 
-func TestAnOldCopyThatTheQuorumNeedsIsKept(t *testing.T) {
+func TestAnOldCopyWaitsUntilTheOthersHaveAQuorum(t *testing.T) {
 	withEachLog(t, func(t *testing.T, f *fleet) {
-		name := f.rollBack(func(follower rune) {
-			for _, other := range "abc" {
-				if other != follower && f.status(other).Role != "leader" {
-					f.crash(string(other))
-				}
-			}
-		})
-		time.Sleep(time.Minute) // virtual
-		require.NotErrorIs(t, f.nodes[name].Err(), host.ErrRejected)
+		name := f.rollBack()
+		down := strings.ReplaceAll("abc", string(name), "")[:1]
+		f.crash(down)
+		time.Sleep(10 * time.Second) // virtual: the leader steps down
+		require.ErrorIs(t, f.try(name, f.config(name)), host.ErrRejected)
+		require.ErrorContains(t, f.try(name, f.config(name)), "keeps it until it reaches a member that has a leader")
+		require.False(t, f.hasSetAside(name))
+		f.start(down + string(name))
+		f.settle()
 	})
 }
 
@@ -368,9 +264,9 @@ func TestEmptyNodesJoinARecoveredCluster(t *testing.T) {
 
 func TestARepairedCopyKeepsItsNodeID(t *testing.T) {
 	withEachLog(t, func(t *testing.T, f *fleet) {
-		name := f.rollBack(func(name rune) {
-			require.NoError(t, replicated.Repair(replicated.Config{Folder: f.disks[name].Folder(), Log: f.template.Log}))
-		})
+		name := f.rollBack()
+		require.NoError(t, replicated.Repair(replicated.Config{Folder: f.disks[name].Folder(), Log: f.template.Log}))
+		f.start(string(name))
 		time.Sleep(time.Minute) // virtual
 		f.settle()
 		require.False(t, f.hasSetAside(name))

@@ -9,8 +9,6 @@ import (
 
 // Holds are the reasons for which a named node's record keeps it from serving.
 type Holds struct {
-	// Twin means that the node waits for another one that has restored the same backup.
-	Twin bool
 	// Overtaken means that the data directory is an old copy of a former only voter.
 	Overtaken bool
 }
@@ -31,8 +29,5 @@ func ReadHolds(folder disk.Folder) (Holds, error) {
 	if err := metafile.ReadJSON(sub, recordFile, &stored); err != nil {
 		return Holds{}, err
 	}
-	return Holds{
-		Twin:      stored.Untried && stored.Met.Twin(stored.Cluster),
-		Overtaken: stored.Overtaken,
-	}, nil
+	return Holds{Overtaken: stored.Overtaken}, nil
 }

@@ -50,7 +50,7 @@ func (f *fleet) tryApart(names string) []error {
 
 // Each row is a procedure of the manual. The nodes that start first wait for the others,
 // and must keep responding meanwhile: a restored node needs all founders in one survey.
-func TestWithJoinOnlyAProcedureEndsInAnyOrderOfStarts(t *testing.T) {
+func TestAProcedureEndsInAnyOrderOfStarts(t *testing.T) {
 	for procedure, prepare := range map[string]func(*fleet){
 		"restore on one node":  func(f *fleet) { f.restoreOn("a") },
 		"restore on two nodes": func(f *fleet) { f.restoreOn("ab") },
@@ -73,7 +73,6 @@ func TestWithJoinOnlyAProcedureEndsInAnyOrderOfStarts(t *testing.T) {
 			t.Run(procedure+"/"+order, func(t *testing.T) {
 				withFleet(t, func(t *testing.T, f *fleet) {
 					prepare(f)
-					f.template.Naming.JoinOnly = true
 					require.NoError(t, errors.Join(f.tryApart(order)...))
 					f.settle()
 				})
@@ -86,9 +85,8 @@ func TestWithJoinOnlyAProcedureEndsInAnyOrderOfStarts(t *testing.T) {
 func TestAnEmptyNodeWaitsForARestoredOneToStart(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
 		f.restoreOn("a")
-		f.template.Naming.JoinOnly = true
 		// The node that starts first gives up while the other still runs.
-		require.ErrorContains(t, f.tryApart("ab")[0], `the founder "c" does not respond`)
+		require.ErrorContains(t, f.tryApart("ab")[0], `the founder "c" may have other data, but does not respond`)
 		require.ErrorContains(t, f.tryApart("ba")[0], `the node "a" has data, but has not started`)
 		require.NoError(t, errors.Join(f.tryApart("abc")...))
 		f.settle()

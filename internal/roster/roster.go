@@ -19,6 +19,9 @@ const (
 	idleInterval = 5 * time.Second
 )
 
+// callLifetime is how long a node counts as a caller. It spans three of its surveys.
+const callLifetime = 3 * idleInterval
+
 // Roster is one named node. A nil Roster is a node without a name, on which
 // Leave and Problems do nothing.
 type Roster struct {
@@ -26,17 +29,18 @@ type Roster struct {
 	config Config
 	folder disk.Folder // of the record
 	urgent chan struct{}
+	// inits has the requests of inits, for Enter.
+	inits chan initCall
 
 	// mu guards the rest. Only the goroutine of Enter and Run writes stored, so
 	// it reads that without mu.
-	mu       sync.Mutex
-	stored   record
-	proposal []machine.NodeID
-	service  Service
-	opened   bool
-	leaving  bool
-	last     survey
-	lost     map[machine.NodeID]uint64 // for the card
+	mu      sync.Mutex
+	stored  record
+	service Service
+	opened  bool
+	leaving bool
+	last    survey
+	lost    map[machine.NodeID]uint64 // for the card
 	// leads are addresses for the next survey.
 	leads map[string]bool
 	// rival is the last caller from another cluster, and rivalAt when it called.
@@ -49,17 +53,17 @@ type Roster struct {
 	incompatibleAt time.Time
 	// undelivered is for the card.
 	undelivered bool
-	// seekers are the callers from other clusters that may be looking for this node.
-	seekers []call
+	// waiting is why a node without data has not started, or nil.
+	waiting error
 }
 
 // card returns this node's card.
 func (r *Roster) card() card {
 	r.mu.Lock()
-	c := card{Leaving: r.leaving, Undelivered: r.undelivered, Founder: r.stored.Founder, registry: r.stored.registry}
+	c := card{Leaving: r.leaving, Undelivered: r.undelivered, registry: r.stored.registry}
 	c.Report = clusterid.Report{
 		ID: r.stored.ID, Name: r.config.Name, Address: r.config.Advertise, Founders: r.config.Founders, Seeds: r.config.Seeds,
-		Cluster: r.stored.Cluster, Proposal: r.proposal, Met: r.stored.Met, Untried: r.stored.Untried,
+		Cluster: r.stored.Cluster, Ticket: r.stored.Ticket, Met: r.stored.Met, Untried: r.stored.Untried,
 		Lost: r.lost, Committed: r.stored.Committed, Entering: !r.opened,
 	}
 	for _, other := range r.last.cards {

@@ -63,6 +63,7 @@ func TestLifeOfACluster(t *testing.T) {
 func TestJoiningNeedsThePeerRole(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
 		issue := testca.New(t)
+		f.setAdmin(issue("tenet/admin", true))
 		f.template.Naming.Insecure, f.template.TLS = false, issue("tenet/peer", true)
 		f.start("abc")
 		f.settle()

@@ -120,6 +120,7 @@ func TestWrongNames(t *testing.T) {
 func TestAnExpiryIsAnnounced(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
 		issue := testca.New(t)
+		f.setAdmin(issue("tenet/admin", true))
 		problems := func() string { return strings.Join(f.status('a').Problems(), "; ") }
 		var current atomic.Pointer[transport.TLS]
 		current.Store(issue("tenet/peer", true))
@@ -253,7 +254,7 @@ func TestAnInterruptedErasureSparesARestoredNode(t *testing.T) {
 		c = f.config('d')
 		c.Naming, c.ID, c.Peers = replicated.Naming{}, 1, replicated.Peers{1: c.Listen}
 		require.NoError(t, replicated.Restore(c, &backup))
-		f.start("d")
+		f.start("abcd")
 		f.settle()
 	})
 }
@@ -276,6 +277,7 @@ func TestTwoClustersPartOnceTheSeedsAreCorrected(t *testing.T) {
 			return strings.Contains(strings.Join(f.status(name).Warnings, ""), "different clusters")
 		}
 		start('x', "x", "x")
+		f.initOnce() // at the first host in the alphabet
 		start('a', "a", "a")
 		start('b', "a", "a")
 

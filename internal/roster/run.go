@@ -48,9 +48,6 @@ func (r *Roster) Run(h *host.Host, service Service, deadAfter time.Duration) {
 		<-sched.Wait(r.rt, service.Done())
 		cancel()
 	})
-	if r.followsFounder() {
-		r.rt.Go(func() { r.watchFounder(ctx, h) })
-	}
 	k := &keeper{Roster: r, host: h, deadAfter: deadAfter}
 	for ctx.Err() == nil {
 		r.pause(ctx, k.round(ctx))
@@ -93,7 +90,6 @@ func (k *keeper) storeProgress() {
 	next := k.stored
 	next.Untried = next.Untried && view.Joining
 	next.Committed = committed(next.Committed, view)
-	next.Founder = k.founderID(within(next.Cluster, k.last.cards))
 	next.Cluster = clusterOf(k.host.Identity(), k.host.Internal(private.Key{}).DirectoryIDs())
 	if err := k.store(next); err != nil {
 		k.config.Logger.Warn("the admission of the node cannot be stored", "error", err)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/clusterid"
-	"github.com/tenet-go/tenet/internal/hostapi"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -50,16 +49,11 @@ func (r *Roster) checkLog(self card, log *Log, others []card) error {
 	return d.Reason
 }
 
-// compareClusters tells the host where the seeds lead, and which nodes look for this one.
-// The host applies the rule for two clusters, and stops if it returns an error.
+// compareClusters tells the host to which other clusters the seeds lead. The host stops if
+// it returns an error.
 func (r *Roster) compareClusters(h *host.Host, own clusterid.Cluster, s survey) error {
 	rivals := where(s.cards, func(c card) bool { return c.Listed && c.Cluster.Rivals(own) })
-	rivals = r.withSeekers(rivals)
-	for i, c := range rivals {
-		rivals[i].Predecessor = r.predecessor(c)
-	}
-	seeds := hostapi.Seeds{Names: r.config.Seeds, Addresses: s.seeds, Rivals: reports(rivals[:min(len(rivals), maxRivals)])}
-	return h.Internal(private.Key{}).CompareClusters(seeds)
+	return h.Internal(private.Key{}).CompareClusters(reports(rivals[:min(len(rivals), maxRivals)]))
 }
 
 // GiveUpID stores a new node ID, after the host has failed with clusterid.ErrUsedID.

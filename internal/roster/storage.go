@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -44,8 +45,8 @@ type record struct {
 	Aside string `json:"aside,omitempty"`
 	// Erasing means that the node was removed, and some of its files may be gone.
 	Erasing bool `json:"erasing,omitempty"`
-	// Founder is the node ID that the only founder had when it last responded, or 0.
-	Founder machine.NodeID `json:"founder,omitempty"`
+	// Ticket is clusterid.Report.Ticket. It is stored, so that all inits see the same one.
+	Ticket string `json:"ticket,omitempty"`
 	// Place is where the node has last served. Releases up to 6 store none.
 	Place place `json:"place,omitzero"`
 	registry
@@ -62,7 +63,7 @@ func (r record) vacating() bool { return r.Erasing || r.Aside != "" }
 
 // successor returns the record of the next node in this data directory.
 func (r *Roster) successor() record {
-	next := record{Name: r.config.Name, ID: r.newID(), Met: r.stored.Met}
+	next := record{Name: r.config.Name, ID: r.newID(), Ticket: r.rt.Text(), Met: r.stored.Met}
 	if r.stored.Cluster.Exists() {
 		next.Met = r.stored.Cluster
 	}
@@ -143,7 +144,8 @@ func (r *Roster) load() (err error) {
 	case errors.Is(err, fs.ErrNotExist) && (old.Name != r.config.Name || old.Cluster.Exists()):
 		return r.store(r.successor()) // the old ID may have voted
 	case errors.Is(err, fs.ErrNotExist):
-		return nil
+		old.Ticket = cmp.Or(old.Ticket, r.rt.Text()) // release 7 has stored none
+		return r.store(old)
 	case err != nil:
 		return err
 	case id.Cluster != r.config.Cluster:
@@ -164,16 +166,12 @@ func (r *Roster) load() (err error) {
 }
 
 // outdated reports whether the host refuses the data directory as an old copy,
-// because a peer has a record of a longer log. Only the hosts of a store keep such
-// records. A file that cannot be read is no evidence: the host reports it.
+// because a peer has a record of a longer log. A file that cannot be read is no
+// evidence: the host reports it.
 func (r *Roster) outdated() bool {
 	var verdict datadir.Verdict
 	err := metafile.ReadJSON(r.config.Folder, datadir.HistoryFile, &verdict)
-	if err != nil || verdict.OutdatedBy == 0 {
-		return false
-	}
-	id, err := host.ReadIdentity(r.config.Folder)
-	return err == nil && !id.Repaired // a repair begins a new log
+	return err == nil && verdict.OutdatedBy != 0
 }
 
 // newID draws a node ID of nine digits. If the cluster has used it, the host

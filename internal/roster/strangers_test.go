@@ -28,6 +28,7 @@ func (f *fleet) neighbor() *fleet {
 		hosts: map[rune]string{}, disks: map[rune]*disktest.Disk{}, nodes: map[rune]*replicated.Node{},
 	}
 	other.template.Naming.Seeds = []string{"others:1"}
+	other.initOnce()
 	return other
 }
 
@@ -144,11 +145,11 @@ func TestALostRegionGivesWayToItsSuccessor(t *testing.T) {
 				f.stop("abc")
 			}
 			f.listHosts(successors...)
-			f.each("abc", func(name rune) { assert.ErrorContains(t, f.try(name, f.config(name)), "the restored one") })
+			f.each("abc", func(name rune) { assert.ErrorIs(t, f.try(name, f.config(name)), host.ErrTwoClusters) })
 			restored.settle()
 
 			f.fixDNS(errServerFailure)
-			require.ErrorContains(t, f.try('a', f.config('a')), "has given way to another cluster")
+			require.ErrorContains(t, f.try('a', f.config('a')), "was stopped for another one before")
 		})
 	}
 }
@@ -181,6 +182,7 @@ func TestAReplacementJoinsBesideALeftover(t *testing.T) {
 			time.Sleep(time.Second) // virtual, until d has stored its admission
 			f.crash("d")
 			f.wipe("abc")
+			f.initOnce()
 			f.start("abc")
 			f.count = 0
 			f.settle()
@@ -229,7 +231,7 @@ func TestAStaleRecordOnlyDelaysANewDeployment(t *testing.T) {
 	})
 }
 
-func TestTheOriginalReturnsOnceACopyHasLeftItsPlace(t *testing.T) {
+func TestTheOriginalIsAnOldCopyOnceACopyHasServedInItsPlace(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
 		f.start("abc")
 		f.settle()
@@ -241,11 +243,13 @@ func TestTheOriginalReturnsOnceACopyHasLeftItsPlace(t *testing.T) {
 		f.disks['c'] = disktest.New(1)
 		require.NoError(t, image.Write(f.disks['c'].Folder()))
 		f.start("c")
-		f.supervise("c")
+		f.settle()
 
 		f.disks['c'] = original
 		require.ErrorContains(t, f.startAt('c', home), "is a clone")
 		f.stop("c")
+		require.ErrorContains(t, f.startAt('c', home), "old copy")
 		require.NoError(t, f.startAt('c', home))
+		f.settle()
 	})
 }

@@ -34,7 +34,7 @@ type pair struct {
 // run runs a test in virtual time, which also fails if a goroutine is left.
 func run(t *testing.T, test func(*testing.T, *pair)) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &pair{net: transporttest.New(1), waiting: make(chan context.Context, 100)}
+		p := &pair{net: transporttest.NewLocal(1), waiting: make(chan context.Context, 100)}
 		h, err := host.Open(host.Config{ID: 1, Cluster: "tenet", Listen: address, SegmentBytes: 32 << 10, Folder: disktest.New(1).Folder(), Network: p.net.Host("server")})
 		require.NoError(t, err)
 		defer func() { require.NoError(t, h.Close()) }()
@@ -168,7 +168,7 @@ func TestSimulatedCallsRunAtMostOnce(t *testing.T) {
 	simulate := func(seed uint64) uint64 {
 		sim := sched.New(seed)
 		require.NoError(t, sim.Run(func(rt *sched.Scheduler) {
-			net := transporttest.New(seed)
+			net := transporttest.NewLocal(seed)
 			net.Simulate(rt)
 			net.Delay("client", "server", time.Millisecond, 5*time.Millisecond)
 			h, err := host.Open(host.Config{

@@ -20,8 +20,7 @@ import (
 const dialTimeout = 15 * time.Second
 
 func checkRivals(ctx context.Context, c Config) (removal, error) {
-	var addresses map[machine.NodeID]string
-	err := readRivals(c, datadir.RivalsFile, &addresses)
+	addresses, err := readRivals(c)
 	// A corrupt list blocks the node too, and leaves nothing to check.
 	if err != nil && !errors.Is(err, metafile.ErrCorrupt) {
 		return removal{}, err
@@ -54,50 +53,23 @@ func responds(ctx context.Context, c Config, address string) bool {
 	return true
 }
 
-// checkWiped dials nothing, because the former cluster is meant to keep running.
-func checkWiped(_ context.Context, c Config) (removal, error) {
-	var wiped bool
-	if err := readRivals(c, datadir.WipedFile, &wiped); err != nil {
-		return removal{}, err
-	}
-	if !wiped {
-		return removal{}, errors.New("the node was stopped for another cluster, but not as its wiped founder: " +
-			`see "Two clusters with one name" in docs/operate/failures.md`)
-	}
-	return removal{
-		what:   "the subdirectory " + datadir.RivalsFolder,
-		risk:   "Start the node only at an address, and with seeds, that its former cluster does not use.",
-		remove: func() error { return datadir.ForgetRivals(c.Folder) },
-	}, nil
-}
-
-// readRivals decodes a file of the subdirectory in which a node records another cluster.
-func readRivals(c Config, file string, v any) error {
+// readRivals returns the addresses of the cluster for which a node has stopped.
+func readRivals(c Config) (addresses map[machine.NodeID]string, _ error) {
 	sub, err := existingSub(c.Folder, datadir.RivalsFolder)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var files []string
 	if sub != nil {
 		if files, err = sub.Names(); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	if len(files) == 0 {
-		return errors.New("the node was not stopped for another cluster")
+		return nil, errors.New("the node was not stopped for another cluster")
 	}
-	return metafile.ReadJSON(sub, file, v)
-}
-
-func checkTwin(_ context.Context, c Config) (removal, error) {
-	holds, err := roster.ReadHolds(c.Folder)
-	if err != nil {
-		return removal{}, err
-	}
-	if !holds.Twin {
-		return removal{}, errors.New("the node does not wait for another restore of its backup")
-	}
-	return rosterRemoval(c, "If the other restore has served, its writes are lost. If it returns, there are two clusters."), nil
+	err = metafile.ReadJSON(sub, datadir.RivalsFile, &addresses)
+	return addresses, err
 }
 
 func checkOvertaken(_ context.Context, c Config) (removal, error) {

@@ -3,7 +3,7 @@
 //
 // Each such file is evidence that protects a cluster. So a removal first checks that
 // the node is stopped, and that the data directory is in the state that the operator
-// has named. It never touches the node's identity, log or snapshots.
+// has named. It never touches the node's identity, log or snapshots itself.
 package unblock
 
 import (
@@ -51,13 +51,12 @@ type removal struct {
 func Reasons() []Reason {
 	return []Reason{
 		{"rivals", "the node was stopped for another cluster, which is gone for good", checkRivals},
-		{"wiped", "a wiped founder is to continue as a separate cluster", checkWiped},
-		{"twin", "the node waits for another restore of its backup, which is gone for good", checkTwin},
 		{"overtaken", "an old copy of a former only voter is to run all the same", checkOvertaken},
 		{"history", "a cluster on disk snapshots is to start, only so that its data can be read", checkHistory},
 		{"corrupt", "a metadata file that the node can learn again is corrupt, and so is its copy", checkCorrupt},
 		{"quarantine", "a quarantined node has the only correct state, and is to be recovered", checkQuarantine},
 		{"replay", "the next start is to accept that the logged commands have other results", checkReplay},
+		{"log", "the next start of a single node is to drop the corrupt end of its log", checkLog},
 		{"results", "a disk error keeps the node from reading its record of results", checkResults},
 		{"schemes", "a member of tenet-kv has missed a peer's change from https to http", checkSchemes},
 	}

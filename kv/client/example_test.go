@@ -31,7 +31,7 @@ func Example() {
 
 func run(ctx context.Context) error {
 	config := replicated.Config{
-		ID: 1, Peers: replicated.Peers{1: "one:7000"}, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
+		ID: 1, Peers: replicated.Peers{1: "one:7000"}, Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("one"),
 	}
 	service := client.NewService()
 	node, err := replicated.Start(ctx, service, config)

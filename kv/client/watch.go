@@ -2,14 +2,12 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
-	"github.com/tenet-go/tenet/replicated"
 )
 
 // A client outside the cluster polls for changes, backing off from firstPause
@@ -22,9 +20,6 @@ const (
 // Watch implements [kv.Store]. A watcher reads from the store's history at its
 // own pace, and the store queues no changes for the watcher. A slow watcher
 // therefore blocks no one, and a watch survives leader changes.
-//
-// A remote watch also fails with kv.ErrCompacted, but without a CompactedError,
-// if the cluster was founded again on empty disks.
 func (s *Store) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, span, from, func(c kv.Change) bool { return yield(c, nil) }); err != nil {
@@ -45,7 +40,7 @@ func (s *Store) watch(ctx context.Context, span kv.Span, from uint64, tell func(
 		}
 		from = now.Revision + 1
 	}
-	next := s.poller()
+	next := s.poll
 	if s.near != nil {
 		next = s.near.changes
 	}
@@ -72,23 +67,10 @@ func (s *Store) watch(ctx context.Context, span kv.Span, from uint64, tell func(
 	}
 }
 
-// poller returns a function that polls the current cluster for changes.
-func (s *Store) poller() func(context.Context, kv.Changes) (kv.Answer, error) {
-	cluster := context.Background()
-	if remote, ok := s.log.(interface{ SameCluster() context.Context }); ok {
-		cluster = remote.SameCluster()
-	}
-	return func(ctx context.Context, ask kv.Changes) (kv.Answer, error) { return s.poll(ctx, cluster, ask) }
-}
-
 // poll queries for changes until there are some.
-func (s *Store) poll(ctx, cluster context.Context, ask kv.Changes) (kv.Answer, error) {
+func (s *Store) poll(ctx context.Context, ask kv.Changes) (kv.Answer, error) {
 	for pause := firstPause; ; pause = min(2*pause, lastPause) {
 		a, err := answered(s.log.Query(ctx, ask.Encode()))
-		if err == nil && errors.Is(context.Cause(cluster), replicated.ErrReplaced) {
-			// The revisions begin again, so the watcher would miss changes.
-			return kv.Answer{}, fmt.Errorf("the cluster was founded again on empty disks: %w", kv.ErrCompacted)
-		}
 		if err != nil || len(a.Results[0].Pairs) > 0 {
 			return a, err
 		}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/eventual"
@@ -44,7 +45,8 @@ func (s *Store) Backup(ctx context.Context, w io.Writer) (BackupInfo, error) {
 // backup writes refusal instead of the keys, unless it is nil.
 func (s *Store) backup(ctx context.Context, to io.Writer, refusal error) (BackupInfo, error) {
 	c := s.server.Config()
-	w := &backupWriter{w: to, info: BackupInfo{Cluster: c.Cluster, Application: c.Application, Origin: s.rt.Text(), Time: s.rt.Now().UTC()}}
+	origin := datadir.After(s.rt.Text(), s.server.Host().Identity().ClusterID)
+	w := &backupWriter{w: to, info: BackupInfo{Cluster: c.Cluster, Application: c.Application, Origin: origin, Time: s.rt.Now().UTC()}}
 	_, w.err = io.WriteString(to, BackupFormat)
 	err := cmp.Or(refusal, w.err)
 	for _, step := range []func(context.Context, *backupWriter) error{s.backUpStrong, s.backUpCausal, s.backUpEventual} {

@@ -31,7 +31,7 @@ func union(a, b []string) []string {
 func shop(ctx context.Context) error {
 	config := replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "one:7000"}, ElectionTimeout: 100 * time.Millisecond,
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("one"),
 	}
 	store, err := cluster.Start(ctx, cluster.Config{Config: config, Splits: []string{"p"}})
 	if err != nil {

@@ -35,7 +35,7 @@ import (
 func alone() replicated.Config {
 	return replicated.Config{
 		ID: 1, Cluster: "test", Peers: replicated.Peers{1: "node1:1"}, SegmentBytes: 1 << 16,
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("node1"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("node1"),
 	}
 }
 

@@ -45,7 +45,7 @@ func address(id machine.NodeID) string { return name(id) + ":7000" }
 func simulate(t *testing.T, seed uint64, change func(*Config), f func(*testing.T, *world)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, seed: seed, net: transporttest.New(seed), change: change, disks: map[machine.NodeID]*disktest.Disk{}, nodes: map[machine.NodeID]*Store{}}
+		w := &world{t: t, seed: seed, net: transporttest.NewLocal(seed), change: change, disks: map[machine.NodeID]*disktest.Disk{}, nodes: map[machine.NodeID]*Store{}}
 		defer func() {
 			for id := range w.nodes {
 				w.crash(id)

@@ -53,7 +53,7 @@ func withFounders(t *testing.T, change func(*Config), test func(*testing.T, *fle
 func withHosts(t *testing.T, change func(*Config), test func(*testing.T, *fleet)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		f := &fleet{world: &world{t: t, net: transporttest.New(1), change: change, disks: map[machine.NodeID]*disktest.Disk{}, nodes: map[machine.NodeID]*Store{}}, port: 7000}
+		f := &fleet{world: &world{t: t, net: transporttest.NewLocal(1), change: change, disks: map[machine.NodeID]*disktest.Disk{}, nodes: map[machine.NodeID]*Store{}}, port: 7000}
 		defer func() { f.kill(f.running()...) }()
 		test(t, f)
 	})

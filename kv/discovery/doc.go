@@ -25,9 +25,9 @@
 // loses its majority for longer than the TTL, servers register again when it
 // returns, and a key can be missing for a moment.
 //
-// After a restore, a remote client's calls end with replicated.ErrReplaced.
+// After a restore or another init, a remote client's calls end with replicated.ErrReplaced.
 // While some of the old addresses are silent, they report that error and keep
-// trying. If the store starts again on empty disks, they continue with it.
+// trying.
 //
 // A registration costs one log entry for every third of its TTL. Each change
 // costs a follower a copy of its map.

@@ -23,7 +23,7 @@ func Example() {
 	ctx := context.Background()
 	store, err := cluster.Start(ctx, cluster.Config{Config: replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "one:7000"}, ElectionTimeout: 100 * time.Millisecond,
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("one"),
 	}})
 	if err != nil {
 		log.Panic(err)
@@ -72,7 +72,7 @@ func ExampleRegisterWithGrace() {
 	ctx := context.Background()
 	store, err := cluster.Start(ctx, cluster.Config{Config: replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "one:7000"}, ElectionTimeout: 100 * time.Millisecond,
-		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
+		Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("one"),
 	}})
 	if err != nil {
 		log.Panic(err)

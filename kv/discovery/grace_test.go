@@ -45,7 +45,7 @@ type site struct {
 
 func onSite(t *testing.T, story func(*site)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &site{T: t, network: transporttest.New(1)}
+		s := &site{T: t, network: transporttest.NewLocal(1)}
 		service := client.NewService()
 		var err error
 		s.node, err = replicated.Start(t.Context(), service, replicated.Config{

@@ -24,7 +24,7 @@ type replacement struct {
 }
 
 func replaceStore(t *testing.T, restore bool) replacement {
-	ctx, network := within(t, time.Hour), transporttest.New(1)
+	ctx, network := within(t, time.Hour), transporttest.NewLocal(1)
 	config := replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "one:7000"}, Logger: slog.New(slog.DiscardHandler),
 		Folder: disktest.New(1).Folder(), Network: network.Host("one"),
@@ -65,22 +65,14 @@ func replaceStore(t *testing.T, restore bool) replacement {
 	return replacement{next, registered}
 }
 
-func TestARestoreEndsFollowersAndRegistrations(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := replaceStore(t, true)
-		_, err := r.next()
-		require.ErrorIs(t, err, replicated.ErrReplaced)
-		require.ErrorIs(t, err, replicated.ErrClosed, "which ends the sequence")
-		require.ErrorIs(t, r.registered.Err(), replicated.ErrReplaced)
-	})
-}
-
-func TestFollowersAndRegistrationsContinueOnEmptyDisks(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := replaceStore(t, false)
-		values, err := r.next()
-		require.NoError(t, err)
-		require.Equal(t, map[string]int{"a": 1}, values)
-		require.NoError(t, r.registered.Err())
-	})
+func TestAnotherClusterEndsFollowersAndRegistrations(t *testing.T) {
+	for _, isRestored := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			r := replaceStore(t, isRestored)
+			_, err := r.next()
+			require.ErrorIs(t, err, replicated.ErrReplaced)
+			require.ErrorIs(t, err, replicated.ErrClosed, "which ends the sequence")
+			require.ErrorIs(t, r.registered.Err(), replicated.ErrReplaced)
+		})
+	}
 }

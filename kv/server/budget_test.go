@@ -288,6 +288,7 @@ func TestAWatchThatRequiresALeaderWaitsForAStartingServer(t *testing.T) {
 		require.ErrorIs(t, failure(watching(ctx, conn).Recv()), rpctypes.ErrGRPCTimeout, "which the client retries")
 		stream := watching(ctx, conn, &pb.WatchCreateRequest{Key: []byte("a")})
 		c.add(2, config)
+		c.add(3, config)
 		require.True(t, must(stream.Recv()).Created)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/server/internal/peertls"
 )
@@ -144,3 +145,6 @@ func (n peerNetwork) LookupHost(ctx context.Context, host string) ([]string, err
 	}
 	return []string{host}, nil
 }
+
+// IsLocal passes on that the network of a test counts as loopback.
+func (n peerNetwork) IsLocal() bool { return creation.IsSimulatedLoopback(n.inner) }

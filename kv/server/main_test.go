@@ -43,7 +43,7 @@ type three struct {
 }
 
 func newThree(t *testing.T) *three {
-	return &three{t: t, net: transporttest.New(1), disks: map[string]*disktest.Disk{}}
+	return &three{t: t, net: transporttest.NewLocal(1), disks: map[string]*disktest.Disk{}}
 }
 
 func hostOf(s *Server) string { return fmt.Sprint("node", uint64(s.config.Node.ID)) }

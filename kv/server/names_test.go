@@ -86,7 +86,7 @@ func TestTheDatabaseOfAnOldCopyIsSetAside(t *testing.T) {
 	c.start(2)
 	revision := c.fill(2, "after")
 	require.NoError(t, c.servers[2].Ready(t.Context()))
-	// Only the leader that has received the acknowledgments can notice their loss.
+	// A leader that has received the acknowledgments notices their loss.
 	first := c.servers[0].config.Node.ID
 	require.NoError(t, c.servers[0].node.Transfer(within(t, time.Minute), first))
 	c.fill(2, "last")
@@ -94,8 +94,11 @@ func TestTheDatabaseOfAnOldCopyIsSetAside(t *testing.T) {
 	c.stop(2)
 
 	c.configs[2].Node.Dir = dir
-	require.NoError(t, c.try(2))
-	require.ErrorIs(t, c.servers[2].Wait(within(t, time.Minute)), host.ErrRejected)
+	err := c.try(2)
+	if err == nil { // its peers had not heard of its last records at the start
+		err = c.servers[2].Wait(within(t, time.Minute))
+	}
+	require.ErrorIs(t, err, host.ErrRejected)
 	c.servers[2] = nil
 	database := filepath.Join(dir, storeDir)
 	want := contents(database)

@@ -6,8 +6,9 @@ import (
 	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
+	"github.com/tenet-go/tenet/internal/creation"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv/server/internal/peertls"
 )
 
@@ -15,6 +16,8 @@ func TestAFounderThatHasNotStartedIsListedWithTheClustersScheme(t *testing.T) {
 	for _, scheme := range []string{"http", "https", "tenet"} {
 		synctest.Test(t, func(t *testing.T) {
 			c, config := unstarted(t, Config{})
+			// As if node 3 had stopped right after the init.
+			config.Node.SetCreation(private.Key{}, creation.Rule{Mode: creation.AtOnce})
 			for id := uint64(1); id <= 2; id++ {
 				if scheme != "tenet" { // which is the default
 					config.PeerURLs = []string{fmt.Sprintf("%s://node%d:2380", scheme, id)}
@@ -27,11 +30,6 @@ func TestAFounderThatHasNotStartedIsListedWithTheClustersScheme(t *testing.T) {
 
 			want := []string{scheme + "://node3:2380"}
 			require.Equal(t, want, must(conn.MemberList(ctx)).Members[2].PeerURLs)
-			given := []string{"tenet://node4:2380", "tenet://other:2380"}
-			raw := pb.NewClusterClient(conn.ActiveConnection()) // conn would reject these URLs
-			added := must(raw.MemberAdd(ctx, &pb.MemberAddRequest{PeerURLs: given, IsLearner: true}))
-			require.Equal(t, given, added.Members[3].PeerURLs)
-			require.Equal(t, want, added.Members[2].PeerURLs, "etcdctl prints these as --initial-cluster")
 
 			_, followed := first.peerURLs()
 			require.Contains(t, followed, []string{"tenet://node3:2380"}, "the peer network gets no assumed scheme")

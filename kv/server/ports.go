@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 	"google.golang.org/grpc/credentials"
@@ -288,4 +290,15 @@ func (h *handoff) Addr() net.Addr { return h.addr }
 func (h *handoff) Close() error {
 	h.once.Do(func() { close(h.closed) })
 	return nil
+}
+
+// areLocal reports whether no other machine can reach the ports for clients.
+func areLocal(peers transport.Network, ports []clientPort) bool {
+	var addresses []string
+	for _, p := range ports {
+		if address, isTCP := p.Addr().(*net.TCPAddr); isTCP {
+			addresses = append(addresses, address.String())
+		}
+	}
+	return creation.IsLocal(peers, addresses...)
 }

@@ -77,7 +77,7 @@ const (
 )
 
 func newFixture(t *testing.T, release string) *fixture {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	return &fixture{T: t, release: release, network: network, config: server.Config{
 		Endpoints: replicated.Peers{1: fixtureEndpoint}, Cache: 1 << 20, BcryptCost: 4, TokenTTL: tokenTTL,
 		Node: replicated.Config{

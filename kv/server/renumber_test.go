@@ -35,7 +35,7 @@ func withLineage(t *testing.T, f func(*testing.T, *lineage)) {
 // serve runs the server for some writes, whose revisions must rise. It returns a
 // backup from before those writes.
 func (l *lineage) serve() []byte {
-	ctx, network := l.t.Context(), transporttest.New(1).Host("node1")
+	ctx, network := l.t.Context(), transporttest.NewLocal(1).Host("node1")
 	config := Config{Node: l.node, Listener: must(network.Listen(":2379"))}
 	config.Node.Network = network
 	s := must(Start(ctx, config))
@@ -128,7 +128,7 @@ func TestAnOlderMemberReplaysTheSameRevisions(t *testing.T) {
 
 		service, config := client.NewService(), l.node
 		config.Application = "kv"
-		config.Network = transporttest.New(1).Host("node1")
+		config.Network = transporttest.NewLocal(1).Host("node1")
 		node := must(replicated.Start(t.Context(), struct{ olderServer }{withMetadata{service, meta.NewReplica()}}, config))
 		defer func() { require.NoError(t, node.Close(t.Context())) }()
 		require.Equal(t, l.last, must(client.New(service.At(node)).Get(t.Context(), kv.Get(kv.Span{Key: "a"}), 0)).Revision)

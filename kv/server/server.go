@@ -24,6 +24,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/fileerr"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/descriptors"
@@ -117,6 +118,9 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	}
 	if c.named() && len(c.ClientURLs) == 0 {
 		c.ClientURLs = []string{c.advertisedURL(ports[0])}
+	}
+	if !areLocal(c.Node.Network, ports) {
+		c.Node.NeedInit(private.Key{})
 	}
 	s := &Server{config: c, meta: meta.NewReplica(), ready: make(chan struct{})}
 	s.access.tokens = tokens

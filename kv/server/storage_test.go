@@ -32,7 +32,7 @@ type disks struct {
 }
 
 func newDisks(t *testing.T, n int) *disks {
-	c := &disks{three: three{t: t, net: transporttest.New(1), servers: make([]*Server, n)}}
+	c := &disks{three: three{t: t, net: transporttest.NewLocal(1), servers: make([]*Server, n)}}
 	peers, endpoints := replicated.Peers{}, replicated.Peers{}
 	for i := range n {
 		id, host := machine.NodeID(i+1), fmt.Sprint("node", i+1)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
+	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -139,6 +140,11 @@ func (p *place) awaitNotification(ctx context.Context) (g lock.Grant) {
 // learn decodes the status of a request, and updates the session from it.
 func (s *session) learn(result string, err error) (lock.Answer, error) {
 	_ = s.check() // the query may have met another cluster
+	if errors.Is(err, replicated.ErrReplaced) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.end(ErrExpired) // that cluster may grant the session's locks again
+	}
 	if err != nil {
 		return lock.Answer{}, err
 	}

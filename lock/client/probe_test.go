@@ -89,7 +89,8 @@ func TestAnIdleHolderMeetsAnotherCluster(t *testing.T) {
 		replaceCluster(t, c, nil)
 		time.Sleep(2 * time.Second) // virtual
 		require.True(t, closed(done))
-		must(t, l, "a")
+		_, err = l.Lock(t.Context(), "a")
+		require.ErrorIs(t, err, replicated.ErrReplaced)
 	})
 }
 

@@ -53,7 +53,7 @@ func Example() {
 // Node 4 replaces node 3, and the register is then deleted. Disks and network
 // are simulated.
 func ExampleRegister_Move() {
-	ctx, network := context.Background(), transporttest.New(1)
+	ctx, network := context.Background(), transporttest.NewLocal(1)
 	peers := map[machine.NodeID]string{1: "node1:7000", 2: "node2:7000", 3: "node3:7000", 4: "node4:7000"}
 	first, err := quorum.Majority(1, 2, 3)
 	if err != nil {

@@ -37,7 +37,7 @@ var ErrConflict = errors.New("the register was moved by a concurrent call")
 // errors.Is.
 var (
 	// ErrNotJoined means that the node has no data and does not vote.
-	ErrNotJoined = errors.New("this node has no data: if the cluster is new, call Join once; if the node has lost its data, replace it with a new node ID by calling Move on another node; if the register was deleted, use another group ID")
+	ErrNotJoined = errors.New("this node does not keep the register yet: call Join or, if the register was deleted, use another group ID")
 	// ErrJoined means that the node has already joined.
 	ErrJoined = errors.New("group: join: this node has already joined")
 	// ErrElsewhere means that the register has moved away from this node, or
@@ -142,8 +142,8 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 // the cluster is created or before the first Move to the node. A second call
 // returns ErrJoined.
 //
-// Do not call Join on every start. A node that has lost its data looks like a
-// new node, and letting it join again could lose updates.
+// It waits until the host has a cluster. A node that has lost its disk has none, so
+// it is safe to call Join on every start, unless the register was deleted.
 func (r *Register[T]) Join(ctx context.Context) error {
 	if err := r.begin(ctx); err != nil {
 		return err

@@ -32,7 +32,7 @@ type cluster struct {
 var peers = map[machine.NodeID]string{1: "node1:1", 2: "node2:1", 3: "node3:1"}
 
 func newCluster(t *testing.T) *cluster {
-	c := &cluster{t: t, network: transporttest.New(1), disks: map[machine.NodeID]*disktest.Disk{}, hosts: map[machine.NodeID]*host.Host{}}
+	c := &cluster{t: t, network: transporttest.NewLocal(1), disks: map[machine.NodeID]*disktest.Disk{}, hosts: map[machine.NodeID]*host.Host{}}
 	for id := range peers {
 		c.disks[id] = disktest.New(uint64(id))
 		c.open(id)

@@ -34,7 +34,7 @@ var later = map[machine.NodeID]string{4: "node4:1", 5: "node5:1", 6: "node6:1"}
 // takes a millisecond.
 func withFleet(t *testing.T, test func(ctx context.Context, t *testing.T, f *fleet)) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t, network: transporttest.New(1), disks: map[machine.NodeID]*disktest.Disk{}, hosts: map[machine.NodeID]*host.Host{}}
+		c := &cluster{t: t, network: transporttest.NewLocal(1), disks: map[machine.NodeID]*disktest.Disk{}, hosts: map[machine.NodeID]*host.Host{}}
 		defer c.close()
 		f := &fleet{c, map[machine.NodeID]*group.Register[int]{}}
 		f.add(1, 2, 3)
@@ -68,6 +68,8 @@ func (f *fleet) start(id machine.NodeID) {
 func (f *fleet) add(nodes ...machine.NodeID) {
 	for _, id := range nodes {
 		f.start(id)
+	}
+	for _, id := range nodes {
 		require.NoError(f.t, f.at[id].Join(f.t.Context()))
 	}
 }

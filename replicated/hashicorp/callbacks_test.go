@@ -70,7 +70,7 @@ func withTrap(t *testing.T, blocks bool, test func(*testing.T, *trapped)) {
 	t.Cleanup(func() { sched.PollLocks.Store(false) })
 	synctest.Test(t, func(t *testing.T) {
 		s := &trapped{t: t, config: hashicorp.Config{LocalID: "a", Servers: []raft.Server{named("a")}, Node: replicated.Config{
-			Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("a"), SegmentBytes: 64 << 10, Logger: slog.New(slog.DiscardHandler),
+			Folder: disktest.New(1).Folder(), Network: transporttest.NewLocal(1).Host("a"), SegmentBytes: 64 << 10, Logger: slog.New(slog.DiscardHandler),
 		}}}
 		if blocks {
 			s.released = make(chan struct{})

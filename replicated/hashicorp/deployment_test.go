@@ -49,7 +49,7 @@ func TestTheTestServerRefusesAnotherDeployment(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				network := transporttest.New(1)
+				network := transporttest.NewLocal(1)
 				ours, theirs := startAlone(t, network, "ours"), startAlone(t, network, "theirs")
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()

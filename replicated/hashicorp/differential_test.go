@@ -82,7 +82,7 @@ func (unpipelined) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raf
 }
 
 func newAdapter() starter {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	disks := map[string]*disktest.Disk{}
 	return func(id string, fsm raft.FSM) (library, error) {
 		if disks[id] == nil {

@@ -24,7 +24,7 @@ func TestAFirstStartWritesLittle(t *testing.T) {
 			Servers: []raft.Server{named("a")},
 			Node: replicated.Config{
 				Folder:  disk.Folder(),
-				Network: transporttest.New(1).Host("a"),
+				Network: transporttest.NewLocal(1).Host("a"),
 				Logger:  slog.New(slog.DiscardHandler),
 			},
 		}, &raft.MockFSM{})

@@ -16,8 +16,10 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/metafile"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -149,6 +151,8 @@ func (r *Raft) launch(name raft.ServerID, c replicated.Config, servers []raft.Se
 	delete(c.Peers, c.ID)
 	c.ID, c.Application = nodeID(name), cmp.Or(c.Application, r.machine.ApplicationName())
 	c.Peers[c.ID] = address
+	// As in hashicorp/raft, Servers or BootstrapCluster is the command that creates a cluster.
+	c.SetCreation(private.Key{}, creation.Rule{Mode: creation.AtOnce})
 	s, err := replicated.Open(c)
 	if err != nil {
 		return err

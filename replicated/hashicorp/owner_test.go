@@ -33,7 +33,7 @@ func TestAStoreOpensWhicheverGoHasWrittenIt(t *testing.T) {
 	} {
 		t.Run(test.writer, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				a := planDiarist(t, transporttest.New(1), "a")
+				a := planDiarist(t, transporttest.NewLocal(1), "a")
 				a.config.Node.Cluster = name
 				a.start().found()
 				a.write(2)

@@ -39,7 +39,7 @@ func TestAStalledLeaderIsReplacedDespiteQuiet(t *testing.T) {
 
 // startQuietServers returns three servers with their disks.
 func startQuietServers(t *testing.T) map[*hashicorp.Raft]*disktest.Disk {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	servers := []raft.Server{named("a"), named("b"), named("c")}
 	disks := map[*hashicorp.Raft]*disktest.Disk{}
 	for _, s := range servers {

@@ -119,7 +119,7 @@ func named(id string) raft.Server {
 func run(t *testing.T, f func(*cluster)) {
 	for _, batches := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
-			c := &cluster{T: t, net: transporttest.New(1), batches: batches}
+			c := &cluster{T: t, net: transporttest.NewLocal(1), batches: batches}
 			for _, id := range []string{"a", "b", "c"} {
 				c.start(id, false, named("a"), named("b"), named("c"))
 			}

@@ -34,7 +34,7 @@ func runFleet(t *testing.T, listed bool, test func(*fleet)) { runAdjustedFleet(t
 
 func runAdjustedFleet(t *testing.T, listed bool, adjust func(*hashicorp.Config), test func(*fleet)) {
 	synctest.Test(t, func(t *testing.T) {
-		f := &fleet{T: t, net: transporttest.New(1), disks: map[string]*disktest.Disk{}, adjust: adjust}
+		f := &fleet{T: t, net: transporttest.NewLocal(1), disks: map[string]*disktest.Disk{}, adjust: adjust}
 		if listed {
 			f.listed = []raft.Server{named("a"), named("b"), named("c")}
 		}

@@ -62,7 +62,7 @@ type fixture struct {
 
 func fixtureConfig(dir string) hashicorp.Config {
 	return hashicorp.Config{LocalID: "voter", Servers: []raft.Server{{ID: "voter", Address: "voter:7000"}}, Node: replicated.Config{
-		Dir: dir, Network: transporttest.New(1).Host("voter"), SegmentBytes: 64 << 10, Logger: slog.New(slog.DiscardHandler),
+		Dir: dir, Network: transporttest.NewLocal(1).Host("voter"), SegmentBytes: 64 << 10, Logger: slog.New(slog.DiscardHandler),
 	}}
 }
 

@@ -18,11 +18,11 @@ import (
 // The two clusters have the same name and the same founder.
 func TestTheStoreOfATwinClusterIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := planDiarist(t, transporttest.New(1), "a").start().found()
+		a := planDiarist(t, transporttest.NewLocal(1), "a").start().found()
 		a.write(1)
 		a.stop()
 
-		twin := planDiarist(t, transporttest.New(1), "a").start().found()
+		twin := planDiarist(t, transporttest.NewLocal(1), "a").start().found()
 		twin.write(2)
 		require.NoError(t, twin.Snapshot().Error())
 		twin.stop()
@@ -57,7 +57,7 @@ func TestCompactPassesALoadedStateToAServerThatReturns(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			// The default log keeps entries before a snapshot, which b must not get.
-			net := transporttest.New(1)
+			net := transporttest.NewLocal(1)
 			a, b := planDiarist(t, net, "a").start().found(), planDiarist(t, net, "b")
 			b.start()
 			require.NoError(t, a.AddNonvoter(b.ID, b.Address, 0, 0).Error())
@@ -107,7 +107,7 @@ func TestAStalledBackupDoesNotHoldUpCommands(t *testing.T) {
 // Each snapshot of the node restarts the transfer of the previous one.
 func TestFrequentSnapshotsDoNotStarveASlowFollower(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net := transporttest.New(1)
+		net := transporttest.NewLocal(1)
 		f := &fleet{T: t, net: net, disks: map[string]*disktest.Disk{}}
 		a := f.start("a", "a")
 		require.NoError(t, a.BootstrapCluster(raft.Configuration{Servers: []raft.Server{a.Server}}).Error())

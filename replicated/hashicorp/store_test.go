@@ -22,7 +22,7 @@ import (
 // The log of a keeps no entries before a snapshot.
 func runDiarists(t *testing.T, test func(t *testing.T, a, b *diarist)) {
 	synctest.Test(t, func(t *testing.T) {
-		net := transporttest.New(1)
+		net := transporttest.NewLocal(1)
 		a, b := planDiarist(t, net, "a"), planDiarist(t, net, "b")
 		a.config.Node.Log = func(c replicated.LogConfig) (replog.Protocol, error) {
 			return tenetraft.New(tenetraft.Config{Voters: c.Nodes, PreVote: true, CheckQuorum: true, NoTrailingEntries: true})
@@ -231,7 +231,7 @@ func TestCompactPassesALoadedStateToLaterServers(t *testing.T) {
 	for name, log := range map[string]replicated.Log{"raft": replicated.Raft, "multipaxos": replicated.MultiPaxos} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				net := transporttest.New(1)
+				net := transporttest.NewLocal(1)
 				a, b := planDiarist(t, net, "a"), planDiarist(t, net, "b")
 				a.config.Node.Log, b.config.Node.Log = log, log
 				a.start().found().write(1)
@@ -256,7 +256,7 @@ func TestCompactPassesALoadedStateToLaterServers(t *testing.T) {
 
 func TestSnapshotSurvivesAPowerCutWithoutTheStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := &fleet{T: t, net: transporttest.New(1), disks: map[string]*disktest.Disk{}, listed: []raft.Server{named("a")}}
+		f := &fleet{T: t, net: transporttest.NewLocal(1), disks: map[string]*disktest.Disk{}, listed: []raft.Server{named("a")}}
 		a, err := f.tryStart("a", "a")
 		require.NoError(t, err)
 		settle()

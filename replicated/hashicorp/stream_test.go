@@ -67,7 +67,7 @@ func TestAStreamLayerOutlivesTheNodesOfItsServer(t *testing.T) {
 
 func TestAStreamLayerIsClosedIfNewRaftFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		host := transporttest.New(1).Host("a")
+		host := transporttest.NewLocal(1).Host("a")
 		for want, c := range map[string]hashicorp.Config{
 			"both Stream and Node.Network": {LocalID: "a", Node: replicated.Config{Network: host}},
 			"Node.Dir is not set":          {LocalID: "a"},

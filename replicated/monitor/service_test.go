@@ -31,7 +31,7 @@ type member struct {
 }
 
 func startThree(t *testing.T) (members []member) {
-	network, peers := transporttest.New(1), map[machine.NodeID]string{1: "node1:1", 2: "node2:1", 3: "node3:1"}
+	network, peers := transporttest.NewLocal(1), map[machine.NodeID]string{1: "node1:1", 2: "node2:1", 3: "node3:1"}
 	for id := machine.NodeID(1); id <= 3; id++ {
 		disk := disktest.New(uint64(id))
 		h, err := host.Open(host.Config{

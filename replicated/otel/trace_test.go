@@ -105,7 +105,7 @@ func TestOneTraceFromTheCallToApply(t *testing.T) {
 
 func TestAPutIsTracedToAShardOnAnotherNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		exporter, network := tracetest.NewInMemoryExporter(), transporttest.New(1)
+		exporter, network := tracetest.NewInMemoryExporter(), transporttest.NewLocal(1)
 		provider := func(s sdk.Sampler) *sdk.TracerProvider {
 			return sdk.NewTracerProvider(sdk.WithSyncer(exporter), sdk.WithSampler(sdk.ParentBased(s)))
 		}

@@ -30,6 +30,8 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/creation"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
@@ -97,7 +99,7 @@ func Run(t *testing.T, config Config, f func(*testing.T, *Cluster)) {
 			panic(fmt.Sprintf("replicatedtest: the test has taken %v of virtual time. It may be waiting for a quorum that does not exist: give the call a context with a deadline", patience))
 		}).Stop()
 		c := &Cluster{
-			Network: transporttest.New(config.Seed), t: t, config: config, peers: replicated.Peers{},
+			Network: transporttest.NewLocal(config.Seed), t: t, config: config, peers: replicated.Peers{},
 			disks: map[machine.NodeID]*disktest.Disk{}, running: map[machine.NodeID]*node{},
 		}
 		for range config.Nodes {
@@ -169,6 +171,7 @@ func (c *Cluster) ConfigOf(id machine.NodeID) replicated.Config {
 		ID: id, Peers: maps.Clone(c.peers), SegmentBytes: 1 << 20,
 		Folder: c.disks[id].Folder(), Network: c.Network.Host(Host(id)),
 	}
+	config.SetCreation(private.Key{}, creation.Rule{Mode: creation.InTest})
 	config.Join = int(id) > c.config.Nodes
 	if !config.Join {
 		maps.DeleteFunc(config.Peers, func(id machine.NodeID, _ string) bool { return int(id) > c.config.Nodes })

@@ -17,10 +17,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/unblock"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
@@ -97,7 +100,7 @@ type revived struct {
 
 func (s *stopped) revive(t *testing.T, victim corrupt.Image, f func(*revived)) {
 	synctest.Test(t, func(t *testing.T) {
-		r := &revived{s, t, transporttest.New(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*replicated.Node{}, map[machine.NodeID]*counter{}}
+		r := &revived{s, t, transporttest.NewLocal(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*replicated.Node{}, map[machine.NodeID]*counter{}}
 		for id, image := range s.images {
 			if id == s.victim {
 				image = victim
@@ -235,7 +238,7 @@ func (r *revived) diverge(commands int) {
 	require.Equal(r.t, r.total, r.apps[r.leader].value, "it has applied nothing of the other history")
 }
 
-func TestASingleNodeReportsACorruptEndOfItsLog(t *testing.T) {
+func TestASingleNodeDropsACorruptEndOfItsLogOnlyWithConsent(t *testing.T) {
 	for lost, problem := range map[int]string{1: "nothing was lost", 5: "the latest commands are lost"} {
 		replicatedtest.Run(t, replicatedtest.Config{Nodes: 1, App: newCounter}, func(t *testing.T, c *replicatedtest.Cluster) {
 			for range 10 {
@@ -249,13 +252,27 @@ func TestASingleNodeReportsACorruptEndOfItsLog(t *testing.T) {
 			clear(log[len(log)-1000*lost:])
 			c.Replace(1)
 			require.NoError(t, image.Write(c.Disk(1).Folder()))
+			if lost > 1 { // the last frame has a copy
+				_, err := replicated.Start(t.Context(), newCounter(), c.ConfigOf(1))
+				require.ErrorContains(t, err, `accept the loss of its latest acknowledged writes, with "tenet node unblock --dir DIR log"`)
+				acceptLoss(t, c.Disk(1).Folder())
+			}
 			c.Start(1)
 			c.Leader()
 			s, err := c.Node(1).Status()
 			require.NoError(t, err)
 			require.Contains(t, strings.Join(s.Problems(), "; "), problem)
+
+			names, err := c.Disk(1).Folder().Names()
+			require.NoError(t, err)
+			require.NotContains(t, names, datadir.LossFile, "the consent covers one start")
 		})
 	}
+}
+
+func acceptLoss(t *testing.T, folder disk.Folder) {
+	config := unblock.Config{Folder: folder, Confirm: func(string) error { return nil }}
+	require.NoError(t, unblock.Run(t.Context(), config, "log"))
 }
 
 // If the dropped end has the record of the newest snapshot, the log names the
@@ -278,6 +295,7 @@ func TestTruncationDoesNotDeleteTheOnlySnapshot(t *testing.T) {
 	clear(log[len(log)-4096:])
 	s := &stopped{log: replicated.Raft, victim: 1, images: map[machine.NodeID]corrupt.Image{1: image}}
 	s.revive(t, image, func(r *revived) {
+		acceptLoss(r.t, r.disks[1].Folder())
 		err := r.start(1)
 		if err == nil {
 			_, err = r.read(1, time.Minute)

@@ -163,7 +163,7 @@ func TestAnInterruptedDetachIsRepeated(t *testing.T) {
 // The copy has the seeds of the original by mistake, besides its own.
 func TestADetachedCopyOfANamedNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		start := func(cluster, name string, app *database, d *disktest.Disk, founders ...string) *replicated.Node {
 			n, err := replicated.Start(soon(t), app, replicated.Config{
 				Cluster: cluster, Folder: d.Folder(), Network: network.Host(name), Logger: slog.New(slog.DiscardHandler), SegmentBytes: 1 << 18,

@@ -33,7 +33,7 @@ type farm struct {
 func runFarm(t *testing.T, log replicated.Log, founders machine.NodeID, test func(*testing.T, *farm)) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &farm{
-			t: t, log: log, founders: founders, net: transporttest.New(1), change: func(*replicated.Config) {},
+			t: t, log: log, founders: founders, net: transporttest.NewLocal(1), change: func(*replicated.Config) {},
 			disks: map[machine.NodeID]*disktest.Disk{}, servers: map[machine.NodeID]*replicated.Server{}, first: map[machine.NodeID]*replicated.Node{},
 		}
 		defer func() {

@@ -312,7 +312,7 @@ func TestCompactMayBeRepeated(t *testing.T) {
 // Such a group would run until the next start, which would erase it.
 func TestAGroupCannotStartWhileCreateSkipsIt(t *testing.T) {
 	var before atomic.Pointer[func()] // the next operation on the data directory
-	f := &farm{t: t, log: replicated.Raft, founders: 1, net: transporttest.New(1), disks: map[machine.NodeID]*disktest.Disk{}}
+	f := &farm{t: t, log: replicated.Raft, founders: 1, net: transporttest.NewLocal(1), disks: map[machine.NodeID]*disktest.Disk{}}
 	f.change = func(c *replicated.Config) {
 		c.Folder = fused{c.Folder, func() {
 			if step := before.Swap(nil); step != nil {

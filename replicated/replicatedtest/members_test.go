@@ -202,7 +202,8 @@ func TestScenarioR34_EmptyDiskIsRefusedByLaterNodes(t *testing.T) {
 		require.Error(t, err)
 		s, err := c.Node(4).Status()
 		require.NoError(t, err)
-		require.Contains(t, fmt.Sprint(s.Problems()), "node 3 has a different data directory")
+		require.Contains(t, fmt.Sprint(s.Problems()), "node 3")
+		require.ErrorIs(t, c.Node(3).Ready(soon(t)), replicated.ErrNoCluster)
 	})
 }
 

@@ -138,7 +138,7 @@ func TestNodeWithOtherSettingsSaysSo(t *testing.T) {
 	for want, mistake := range map[string]func(*replicated.Config){
 		`node 3 has "log multipaxos`:   func(c *replicated.Config) { c.Log = replicated.MultiPaxos },
 		`node 3 has "log raft, leases`: func(c *replicated.Config) { c.Leases = true },
-		`first nodes [1 3]`:            func(c *replicated.Config) { delete(c.Peers, 2) },
+		`members are [1 3] at node 3`:  func(c *replicated.Config) { delete(c.Peers, 2) },
 	} {
 		wrong := true
 		run(t, func(c *replicated.Config) {
@@ -146,16 +146,14 @@ func TestNodeWithOtherSettingsSaysSo(t *testing.T) {
 				mistake(c)
 			}
 		}, func(t *testing.T, c *replicatedtest.Cluster) {
-			countTo(t, c.Node(1), 1)
 			_, err := c.Node(odd).Do(limited(t, 5*time.Second), "1")
 			require.ErrorContains(t, err, want)
 			require.ErrorContains(t, c.Node(odd).Ready(soon(t)), want)
-			// It was never admitted, so it may begin again.
+			// It has stored nothing, so it may begin again.
 			c.Stop(odd)
-			c.Replace(odd)
 			wrong = false
 			c.Start(odd)
-			countTo(t, c.Node(odd), 2)
+			countTo(t, c.Node(odd), 1)
 		})
 	}
 }
@@ -167,8 +165,10 @@ func TestNodeWithOtherInitialMembersSaysSo(t *testing.T) {
 		c.Replace(3)
 		odd := c.ConfigOf(3)
 		odd.ID, odd.Peers = 4, replicated.Peers{1: odd.Peers[1], 4: odd.Peers[3]}
-		_, err := replicated.Open(odd)
-		require.ErrorContains(t, err, "node 4 has the initial members [1 4]")
+		s, err := replicated.Open(odd)
+		require.NoError(t, err)
+		require.ErrorContains(t, s.Host().AwaitCluster(soon(t)), "nodes [1] have data, and were not created together with this node")
+		require.NoError(t, s.Close())
 	})
 }
 

@@ -215,7 +215,7 @@ func TestInspectAndHandler(t *testing.T) {
 // cluster starts three nodes. The options are for the first, whose host is n1.
 func (w *world) cluster(options ...func(*process)) (*transporttest.Net, *process) {
 	var nodes []*process
-	network, peers := transporttest.New(1), replicated.Peers{1: "n1:1", 2: "n2:1", 3: "n3:1"}
+	network, peers := transporttest.NewLocal(1), replicated.Peers{1: "n1:1", 2: "n2:1", 3: "n3:1"}
 	for _, id := range peers.IDs() {
 		w.disk = disktest.New(1)
 		nodes = append(nodes, w.start(append(options, func(p *process) {
@@ -280,7 +280,7 @@ func TestAWitnessRunsTransactions(t *testing.T) {
 func TestLocalAndReplicatedLogsDoNotMix(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		replicate := func(p *process) {
-			p.config.Replicated = &replicated.Config{ID: 1, Peers: replicated.Peers{1: "n:1"}, Network: transporttest.New(1).Host("n"), SegmentBytes: 64 << 10}
+			p.config.Replicated = &replicated.Config{ID: 1, Peers: replicated.Peers{1: "n:1"}, Network: transporttest.NewLocal(1).Host("n"), SegmentBytes: 64 << 10}
 		}
 		id := w.start().dieHalfway()
 		p := w.process()

@@ -125,7 +125,7 @@ func (c *Cluster) GetLearnerMembers() ([]*pb.Member, error) {
 }
 
 func NewCluster(t tb, config *ClusterConfig) *Cluster {
-	c, peers := &Cluster{config: *config, dir: must(os.MkdirTemp("", "")), net: transporttest.New(1)}, replicated.Peers{}
+	c, peers := &Cluster{config: *config, dir: must(os.MkdirTemp("", "")), net: transporttest.NewLocal(1)}, replicated.Peers{}
 	for i := range config.Size {
 		m, id := c.MustNewMember(t), machine.NodeID(i+1)
 		m.config.Node.ID, m.config.Node.Peers, peers[id] = id, peers, m.PeerURLs[0].Host

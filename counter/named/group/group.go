@@ -166,6 +166,9 @@ func (c *Counters) submit(ctx context.Context, q host.Request) (int64, error) {
 // tick gives the node the time. It waits for the step, so that ticks do not pile
 // up behind a stalled disk.
 func (c *Counters) tick(ctx context.Context) error {
+	if err := c.group.AwaitCluster(ctx); err != nil {
+		return err
+	}
 	t := named.Tick{Now: millis(c.rt.Now())}
 	for id, p := range c.host.Peers() {
 		if !p.Connected {
@@ -202,6 +205,9 @@ func (c *Counters) await(ctx context.Context, condition func(*named.Node) bool) 
 
 // look calls f with the node between two steps, and returns the result.
 func look[T any](ctx context.Context, c *Counters, f func(*named.Node) T) (none T, _ error) {
+	if err := c.group.AwaitCluster(ctx); err != nil {
+		return none, err
+	}
 	var found T // not read after an error: f may still be called
 	if err := c.group.Look(ctx, func(m machine.Machine) { found = f(m.(*named.Node)) }); err != nil {
 		return none, err

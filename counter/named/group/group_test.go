@@ -44,7 +44,7 @@ type cluster struct {
 // run runs a test on three nodes that each have the rights to 10 lamps.
 func run(t *testing.T, test func(context.Context, *cluster)) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{T: t, network: transporttest.New(1)}
+		c := &cluster{T: t, network: transporttest.NewLocal(1)}
 		for id := range machine.NodeID(3) {
 			c.start(id + 1)
 		}

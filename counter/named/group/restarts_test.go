@@ -48,7 +48,7 @@ func TestHealthNamesTheClockThatHasExpiredNewKeys(t *testing.T) {
 	// Each bubble starts at the same time.
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(8 * time.Hour)
-		c := &cluster{T: t, network: transporttest.New(1)}
+		c := &cluster{T: t, network: transporttest.NewLocal(1)}
 		for id := machine.NodeID(1); id <= 3; id++ {
 			c.start(id)
 		}
@@ -65,7 +65,7 @@ func TestHealthNamesTheClockThatHasExpiredNewKeys(t *testing.T) {
 
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(5 * time.Minute)
-		c := &cluster{T: t, network: transporttest.New(1)}
+		c := &cluster{T: t, network: transporttest.NewLocal(1)}
 		for id := machine.NodeID(1); id <= 3; id++ {
 			c.disks[id] = disktest.New(uint64(id))
 			require.NoError(t, images[id].Write(c.disks[id].Folder()))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/counter/internal/named"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -20,7 +21,8 @@ const stageTimeout = 4 * time.Second
 // returns no error for that. If ctx ends first, it stops the node at once.
 func (c *Counters) Shutdown(ctx context.Context) error {
 	c.stopping.Store(true)
-	if c.group.Err() == nil && !c.handOver(ctx) {
+	hasCluster := c.host.Internal(private.Key{}).Waiting() == nil
+	if hasCluster && c.group.Err() == nil && !c.handOver(ctx) {
 		c.config.Logger.Warn("no peer has confirmed this node's last counter updates: restart the node to pass them on")
 	}
 	defer c.background.Wait(c.rt)

@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -46,27 +47,20 @@ func localOf(nodes map[string]*survey.Description) Local {
 	}
 }
 
-func TestAnEmptyNodeRemembersToWhomItHasYielded(t *testing.T) {
-	nodes := map[string]*survey.Description{"two": {Node: 2, Nodes: []machine.NodeID{2}, DirectoryIDs: table{2: "b"}}}
-	l := localOf(nodes)
+func TestOnlyAnEmptyNodeThatStartsAtOnceIsRefused(t *testing.T) {
+	l := localOf(map[string]*survey.Description{"two": {Node: 2, Nodes: []machine.NodeID{2}, DirectoryIDs: table{2: "b"}}})
 	_, err := l.SurveyFirst(t.Context())
-	require.ErrorContains(t, err, "nodes [2] have the older one")
+	require.NoError(t, err, "it waits in the lobby")
 
-	delete(nodes, "two")
+	l.Rule.Mode = creation.AtOnce
 	_, err = l.SurveyFirst(t.Context())
-	require.ErrorContains(t, err, "do not respond now")
-
-	l.Node.Peers[2] = "corrected"
-	_, err = l.SurveyFirst(t.Context())
-	require.NoError(t, err)
+	require.ErrorIs(t, err, clusterid.ErrTwoClusters)
 }
 
 func TestCallersAreBoundedAndExpire(t *testing.T) {
 	var c callers
 	now := time.Now()
-	call := func(id machine.NodeID, at time.Time) {
-		c.add(survey.Response{Target: survey.Target{ID: id}, Received: at})
-	}
+	call := func(id machine.NodeID, at time.Time) { c.add(call{from: survey.Target{ID: id}, at: at}) }
 	for id := range machine.NodeID(2 * maxTargets) {
 		call(id, now)
 	}

@@ -3,12 +3,11 @@ package admission
 import (
 	"cmp"
 	"slices"
-	"time"
 
-	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/nodeset"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -64,22 +63,11 @@ func (l Local) reports(result survey.Result) (all []clusterid.Report) {
 	for _, response := range result.Responses {
 		r := response.Report()
 		r.Expects = r.Expects || own != "" && response.Addresses[l.Node.ID] == own
-		r.LastSeen = lastSeen(response, l.Node.ID, r.Predecessor)
+		r.VoterHere = own != "" && slices.ContainsFunc(r.Voters, func(id machine.NodeID) bool { return response.Addresses[id] == own })
 		all = append(all, r)
 	}
 	slices.SortFunc(all, compareTargets)
 	return all
-}
-
-// lastSeen returns when the sender of a response last saw any of some nodes, or zero.
-func lastSeen(response survey.Response, nodes ...machine.NodeID) (latest time.Time) {
-	for _, id := range nodes {
-		silence, known := response.Silences[id]
-		if seen := response.Received.Add(-silence); known && seen.After(latest) {
-			latest = seen
-		}
-	}
-	return latest
 }
 
 // facts returns those that the configuration and a description have.
@@ -87,24 +75,11 @@ func (l Local) facts(stage clusterid.Stage, own *survey.Description) clusterid.F
 	return clusterid.Facts{
 		Stage:         stage,
 		Self:          survey.Response{Description: own, Target: survey.Target{Address: l.Node.Address()}}.Report(),
-		Named:         l.Node.PeersAreHints,
 		Dynamic:       l.Node.Dynamic,
 		MembersChange: l.Node.MembersChange,
+		// A node with AtOnce and no name has asked nobody either.
+		SelfCreates: l.Rule.Mode == creation.LikeEtcd || l.Rule.Mode == creation.AtOnce && !l.Node.PeersAreHints && l.Node.Dynamic,
 	}
-}
-
-// incompatible returns the clusterid.Facts IncompatibleNodes and Incompatible.
-func incompatible(result survey.Result) (nodes []clusterid.Report, refusal error) {
-	if len(result.Refusals) == 0 {
-		return nil, nil
-	}
-	refusals := slices.SortedFunc(slices.Values(result.Refusals), func(a, b survey.Refusal) int {
-		return compareTargets(a.Target, b.Target)
-	})
-	for _, r := range refusals {
-		nodes = append(nodes, r.Target)
-	}
-	return nodes, refusals[0].Err
 }
 
 // hostFacts returns the facts of a host that has an identity.
@@ -112,15 +87,6 @@ func (m *Monitor) hostFacts(stage clusterid.Stage, result survey.Result) cluster
 	c := &m.config
 	own := c.Describe()
 	f := c.facts(stage, own)
-	f.Founding = m.founding.Load()
-	f.IncompatibleNodes, f.Incompatible = incompatible(result)
-	seeds := m.seeds.Load()
-	f.Self.Seeds = seeds.Names
-	f.Seeds = seeds.Addresses
-
-	dates := c.History.DatesAt(m.rt.Now())
-	f.Created = dates.Created
-	f.Self.Founded = dates.EarliestFounded
 	past := c.History.Read()
 	f.CopyOf = past.CopyOf
 	if past.Excluded {
@@ -142,22 +108,6 @@ func (m *Monitor) hostFacts(stage clusterid.Stage, result survey.Result) cluster
 // allies returns the responses of the nodes of this node's cluster.
 func allies(f clusterid.Facts, result survey.Result) []survey.Response {
 	return slices.DeleteFunc(slices.Clone(result.Responses), func(r survey.Response) bool { return !f.IsAlly(r.Report()) })
-}
-
-// oldestFounding returns the earliest of a time, and of the founding times that allies
-// report. It is zero if the cluster's age is unknown.
-func oldestFounding(allies []survey.Response, founded time.Time) time.Time {
-	for _, r := range allies {
-		if !r.Cluster().Established() {
-			continue
-		}
-		if r.Age == nil {
-			return time.Time{}
-		}
-		// An age that erred on the high side would grow each time that it is passed on.
-		founded = history.Earlier(founded, history.WallTime(r.Received.Add(-*r.Age)))
-	}
-	return founded
 }
 
 // formerPeers returns the longest list of former peers that an ally has.

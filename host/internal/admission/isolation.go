@@ -78,7 +78,7 @@ func blamesSettings(err error, membersChange bool) bool {
 func refusedHandshakes(peers map[machine.NodeID]transport.PeerStats) map[machine.NodeID]error {
 	refused := map[machine.NodeID]error{}
 	for id, p := range peers {
-		if p.Connected || errors.Is(p.LastError, transport.Busy) {
+		if p.Connected || errors.Is(p.LastError, transport.Busy) || errors.Is(p.LastError, transport.NoCluster) {
 			continue
 		}
 		if errors.As(p.LastError, new(*transport.RefusedError)) {

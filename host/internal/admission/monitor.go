@@ -11,28 +11,15 @@ import (
 	"maps"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"github.com/tenet-go/tenet/host/internal/control"
-	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/lifecycle"
 	"github.com/tenet-go/tenet/host/internal/nodeset"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/clusterid"
-	"github.com/tenet-go/tenet/internal/datadir"
-	"github.com/tenet-go/tenet/internal/hostapi"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
-)
-
-const (
-	// foundingDelay is how long a lone founder listens before it runs a group. A
-	// program may have one second for Open and its first call.
-	foundingDelay = 300 * time.Millisecond
-	// FounderRedial limits the pause between attempts to reach a lone founder. It may
-	// return on an empty disk, and must be dialed while it listens.
-	FounderRedial = foundingDelay * 3 / 4
 )
 
 // Members is the part of members.Tracker that a Monitor uses.
@@ -71,13 +58,10 @@ type Monitor struct {
 	due     lifecycle.Trigger
 	callers callers
 
-	// turn is held for a survey and its decision, so that withdrawn does not change in
-	// between.
-	turn      chan struct{}
-	withdrawn atomic.Bool
-	seeds     atomic.Pointer[hostapi.Seeds]
-	// founding is clusterid.Facts.Founding.
-	founding atomic.Bool
+	// turn is held for a survey and its decision.
+	turn chan struct{}
+	// rivals are the nodes of other clusters to which the seeds of a named node lead.
+	rivals atomic.Pointer[[]clusterid.Report]
 	// warning is that of the last decision, or nil.
 	warning atomic.Pointer[string]
 }
@@ -85,30 +69,25 @@ type Monitor struct {
 // New returns a Monitor that surveys nothing until Start.
 func New(rt *sched.Scheduler, c Config) *Monitor {
 	m := &Monitor{rt: rt, config: c, due: lifecycle.NewTrigger(), turn: make(chan struct{}, 1)}
-	m.seeds.Store(&hostapi.Seeds{})
+	m.rivals.Store(new([]clusterid.Report))
 	return m
 }
 
-// Admit acts on the first survey, before the host listens. hasRecords means that some
-// group has records in the log, and alone that the host will call AwaitDialers.
-func (m *Monitor) Admit(first FirstSurvey, hasRecords, alone bool) error {
+// Admit acts on the first survey of a host with a cluster, before it listens.
+func (m *Monitor) Admit(first FirstSurvey) error {
 	c := &m.config
-	// A directory with records but no dates is of an older release. Its age stays unknown.
-	created := c.History.Read().Created.IsZero() && !hasRecords
-	if created {
-		// A node that arrives late inherits the age of its cluster.
-		now := m.rt.Now()
+	if past := c.History.Read(); past.Address == "" && len(past.Former) == 0 {
+		// A node that joins has inherited the directory IDs of former peers too.
 		peers := allies(c.facts(clusterid.Opening, c.Describe()), first.result)
-		c.History.Begin(now, history.NewDates(now, oldestFounding(peers, now)), formerPeers(peers))
+		c.History.SetFormer(formerPeers(peers))
 	}
 	defer c.History.Flush()
 
-	m.founding.Store(alone && (created || len(first.yieldedTo) > 0))
-	if err := m.decide(clusterid.Opening, first.result, first.lastStop); err != nil {
+	if err := m.decide(clusterid.Opening, first.result, first.displaced); err != nil {
 		return err
 	}
 	c.History.SetAddress(c.Node.Address())
-	return datadir.ForgetRivals(c.Dir)
+	return nil
 }
 
 // Start starts the goroutine that repeats the survey.
@@ -116,58 +95,19 @@ func (m *Monitor) Start() {
 	m.config.Life.OnRequest(m.due, survey.Timeout, m.resurvey)
 }
 
-// AwaitDialers delays a lone founder. It has no peer to survey, but may be the first
-// member of a cluster that has grown, whose other members keep dialing it. See
-// FounderRedial.
-func (m *Monitor) AwaitDialers() {
-	m.config.Logger.Info("listening for members of an existing cluster before founding one", "for", foundingDelay)
-	defer m.founding.Store(false)
-	if m.config.Life.Sleep(foundingDelay) {
-		m.resurvey() // the background goroutine may be in its pause
-	}
-}
-
 // Refused requests a survey. It is the transport's Refused: address is "" if this node
 // has dialed.
-func (m *Monitor) Refused(id machine.NodeID, address string) { m.called(id, address, nil) }
-
-// Introduced requests a survey, because a node has left its description here.
-func (m *Monitor) Introduced(d *survey.Description) { m.called(d.Node, d.Addresses[d.Node], d) }
-
-// Mistaken requests a survey, because a node has dialed this one for another node ID.
-// That may be the ID of the member that has replaced this node before it lost its disk.
-func (m *Monitor) Mistaken(id machine.NodeID, address string, sought machine.NodeID) {
-	c := &m.config
-	// The roster reports the callers of a named node. Only a node without peers can be wiped.
-	named := len(m.seeds.Load().Names) > 0
-	if named || !c.Node.Dynamic || address == "" || id == c.Node.ID || len(c.Describe().DirectoryIDs) > 1 {
-		return
-	}
-	now := m.rt.Now()
-	caller := survey.Target{ID: id, Address: address, Predecessor: sought}
-	m.callers.add(survey.Response{Target: caller, Requested: now, Received: now})
-	m.due.Request()
-}
-
-func (m *Monitor) called(id machine.NodeID, address string, left *survey.Description) {
+func (m *Monitor) Refused(id machine.NodeID, address string) {
 	if address != "" && id != m.config.Node.ID {
-		now := m.rt.Now()
-		caller := survey.Target{ID: id, Address: address, Expects: true}
-		m.callers.add(survey.Response{Description: left, Target: caller, Requested: now, Received: now})
+		m.callers.add(call{from: survey.Target{ID: id, Address: address}, at: m.rt.Now()})
 	}
 	m.due.Request()
 }
-
-// Withdrawn reports whether the node is about to give way to another cluster.
-func (m *Monitor) Withdrawn() bool { return m.withdrawn.Load() }
-
-// Founding reports whether the node is a lone founder that may still give way at once.
-func (m *Monitor) Founding() bool { return m.founding.Load() }
 
 // CompareClusters implements hostapi.Host.
-func (m *Monitor) CompareClusters(seeds hostapi.Seeds) error {
-	m.seeds.Store(&seeds)
-	if len(seeds.Rivals) > 0 {
+func (m *Monitor) CompareClusters(rivals []clusterid.Report) error {
+	m.rivals.Store(&rivals)
+	if len(rivals) > 0 {
 		m.resurvey()
 	}
 	return m.config.Life.Err()
@@ -191,21 +131,14 @@ func (m *Monitor) Problems() []string {
 // resurvey surveys the peers of a running host, and acts on the result.
 func (m *Monitor) resurvey() {
 	sched.Acquire(m.rt, m.turn)
-	hadWithdrawn := m.withdrawn.Load()
-	// Both surveys get the reports that callers have left, since one may exit in between.
-	callers := m.callers.take(m.rt.Now())
-	err := m.decide(clusterid.Running, m.survey(callers), lastStop{})
-	if err == nil && m.withdrawn.Load() && !hadWithdrawn {
-		err = m.decide(clusterid.Running, m.survey(callers), lastStop{})
-	}
-	if err != nil {
+	if err := m.decide(clusterid.Running, m.survey(), false); err != nil {
 		m.config.Life.Stop(err)
 	}
 	<-sched.Wait(m.rt, m.turn)
 }
 
 // survey surveys the members, the callers, and the nodes that the configuration leads to.
-func (m *Monitor) survey(callers []survey.Response) survey.Result {
+func (m *Monitor) survey() survey.Result {
 	c := &m.config
 	members := map[machine.NodeID]string{}
 	neighbors, _ := c.Members.Neighbors()
@@ -218,17 +151,15 @@ func (m *Monitor) survey(callers []survey.Response) survey.Result {
 	if !c.Node.PeersAreHints {
 		targets = c.targets(members, c.Node.Peers)
 	}
+	callers := m.callers.take(m.rt.Now())
 	for _, caller := range callers {
-		if i := indexOf(targets, caller.Target); i >= 0 {
-			targets[i].Expects = caller.Target.Expects
-			targets[i].Predecessor = caller.Target.Predecessor
-			continue
+		if indexOf(targets, caller.from) < 0 {
+			target := caller.from
+			target.Listed = c.lists(target)
+			targets = append(targets, target)
 		}
-		target := caller.Target
-		target.Listed = c.lists(target)
-		targets = append(targets, target)
 	}
-	rivals := m.seeds.Load().Rivals
+	rivals := *m.rivals.Load()
 	targets = append(targets, rivals...)
 
 	// A node of another cluster may be farther away than those of this one, and respond
@@ -241,40 +172,25 @@ func (m *Monitor) survey(callers []survey.Response) survey.Result {
 
 	facts := c.facts(clusterid.Running, own)
 	for _, caller := range callers {
-		i := slices.IndexFunc(result.Responses, func(r survey.Response) bool { return sameTarget(r.Target, caller.Target) })
-		switch {
-		case i >= 0 && !facts.IsAlly(result.Responses[i].Report()):
-			caller.Description = nil // it is outdated
+		isForeign := func(r survey.Response) bool { return sameTarget(r.Target, caller.from) && !facts.IsAlly(r.Report()) }
+		if slices.ContainsFunc(result.Responses, isForeign) {
 			m.callers.add(caller)
-		case i < 0 && caller.Description != nil:
-			caller.Target = targets[indexOf(targets, caller.Target)]
-			caller.Target.Stale = true
-			result.Responses = append(result.Responses, caller)
 		}
 	}
 	return result
 }
 
 // decide applies the rules to a survey. It returns an error if the host must stop.
-func (m *Monitor) decide(stage clusterid.Stage, result survey.Result, last lastStop) error {
+func (m *Monitor) decide(stage clusterid.Stage, result survey.Result, displaced bool) error {
 	c := &m.config
 	own := c.Describe()
 	peers := allies(c.facts(stage, own), result)
-	if len(peers) < len(result.Responses) {
-		// Founders start at different times, and should rank their cluster alike.
-		if founded := oldestFounding(peers, m.rt.Now()); !founded.IsZero() {
-			c.History.Backdate(history.WallTime(founded))
-		}
-	}
-
 	facts := m.hostFacts(stage, result)
-	facts.YieldedTo = survey.Sought(last.yieldedTo)
-	facts.Wiped = last.wiped
+	facts.Displaced = displaced
 	d := clusterid.Decide(facts, c.reports(result))
 	if err := c.execute(d); err != nil {
-		return err // the node stays withdrawn until it has stopped
+		return err
 	}
-	m.withdrawn.Store(d.Action == clusterid.Withdraw)
 
 	// A survey without responses clears no node.
 	if len(facts.RejectedBy) > 0 && len(result.Responses) > 0 {
@@ -285,11 +201,8 @@ func (m *Monitor) decide(stage clusterid.Stage, result survey.Result, last lastS
 	}
 	c.Fitness.SetIsolation(isolation(facts, own, result))
 	m.warn(d.Reason)
-	if d.Action == clusterid.Serve && len(d.Notify) > 0 {
-		c.Client.Notify(c.Life.Context(), c.Describe(), d.Notify)
-	}
 	// The survey is repeated for as long as it finds something wrong.
-	if d.Action == clusterid.Withdraw || d.Reason != nil || c.Fitness.Isolated() {
+	if d.Reason != nil || c.Fitness.Isolated() {
 		m.due.Request()
 	}
 	return nil

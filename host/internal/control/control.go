@@ -118,11 +118,20 @@ type Progress struct {
 	// Begin is wal.Log.Position at the start, and End at the time of the report.
 	Begin uint64 `json:"begin"`
 	End   uint64 `json:"end"`
+	// Repair is identity.Identity.Repair. Each repair begins a new log.
+	Repair uint64 `json:"repair,omitempty"`
 }
 
 // Lacks reports whether p began without records that an earlier incarnation had.
 func (p Progress) Lacks(earlier Progress) bool {
-	return p.DirectoryID == earlier.DirectoryID && p.Incarnation != earlier.Incarnation && p.Begin < earlier.End
+	if p.DirectoryID != earlier.DirectoryID || p.Incarnation == earlier.Incarnation {
+		return false
+	}
+	if p.Repair != earlier.Repair {
+		// Two repairs have no order, but a log without one is from before all.
+		return p.Repair == 0
+	}
+	return p.Begin < earlier.End
 }
 
 // AppendTo appends the encoding to b. It omits DirectoryID, which the recipient has
@@ -130,7 +139,11 @@ func (p Progress) Lacks(earlier Progress) bool {
 func (p Progress) AppendTo(b []byte) []byte {
 	b = binary.LittleEndian.AppendUint64(b, p.Incarnation)
 	b = binary.LittleEndian.AppendUint64(b, p.Begin)
-	return binary.LittleEndian.AppendUint64(b, p.End)
+	b = binary.LittleEndian.AppendUint64(b, p.End)
+	if p.Repair == 0 {
+		return b
+	}
+	return binary.LittleEndian.AppendUint64(b, p.Repair)
 }
 
 // DecodeProgress is the inverse of Progress.AppendTo. It reports false if b is too
@@ -139,11 +152,15 @@ func DecodeProgress(b []byte) (Progress, bool) {
 	if len(b) < 24 {
 		return Progress{}, false
 	}
-	return Progress{
+	p := Progress{
 		Incarnation: binary.LittleEndian.Uint64(b),
 		Begin:       binary.LittleEndian.Uint64(b[8:]),
 		End:         binary.LittleEndian.Uint64(b[16:]),
-	}, true
+	}
+	if len(b) >= 32 {
+		p.Repair = binary.LittleEndian.Uint64(b[24:])
+	}
+	return p, true
 }
 
 func (p Progress) String() string { return fmt.Sprintf("log from %d to %d", p.Begin, p.End) }

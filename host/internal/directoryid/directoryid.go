@@ -130,6 +130,22 @@ func (r *Registry) store(peer machine.NodeID, presented string) (string, error) 
 	return next[peer], nil
 }
 
+// Replace stores the directory IDs of a node that gets its cluster, and so has had no peers.
+func (r *Registry) Replace(all map[machine.NodeID]string) error {
+	if len(all) == 0 {
+		return nil
+	}
+	r.rt.Lock(&r.writing)
+	defer r.writing.Unlock()
+	if err := metafile.WriteJSON(r.dir, layout.PeersFile, all); err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.durable = all
+	return nil
+}
+
 // Present reports whether a peer has connected, and has not departed since.
 func (r *Registry) Present(peer machine.NodeID) bool {
 	r.mu.Lock()

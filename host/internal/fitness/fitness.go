@@ -1,12 +1,11 @@
 // Package fitness keeps a machine from running on a node that is unfit: its data
 // directory is an old copy, or a majority refuses its connections.
 //
-// That applies only once the Guard is enforced. Raft and Multi-Paxos do not need it: they
-// commit nothing alone, and check for lost data themselves.
+// That applies only once the Guard is enforced. Raft and Multi-Paxos commit nothing alone,
+// so they may keep running while they are refused.
 package fitness
 
 import (
-	"cmp"
 	"fmt"
 	"sync"
 
@@ -36,64 +35,87 @@ type Config struct {
 type Guard struct {
 	config Config
 
-	mu       sync.Mutex
-	unfit    error
-	enforced bool
+	mu          sync.Mutex
+	isolation   error
+	enforced    bool
+	servesAlone bool
 }
 
 // New returns a Guard that is not enforced.
 func New(c Config) *Guard { return &Guard{config: c} }
 
-// Enforce stops the host, now or later, as soon as the node is unfit. It returns the
-// cause if it has stopped the host.
-func (g *Guard) Enforce() error {
+// Enforce stops the host, now or later, as soon as its directory is known to be an old copy.
+// With servesAlone, it also does so if a majority refuses the node. It returns the cause if
+// it has stopped the host.
+func (g *Guard) Enforce(servesAlone bool) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.unfit != nil {
-		g.config.Fail(g.unfit)
-		return g.unfit
+	wasEnforced := g.enforced
+	g.enforced = true
+	g.servesAlone = g.servesAlone || servesAlone
+	if err := g.check(); err != nil {
+		return err
 	}
-	if !g.enforced {
-		g.enforced = true
+	if !wasEnforced {
 		g.config.Progress.Enable()
 	}
 	return nil
 }
 
-// SetIsolation records why a majority refuses the node, or nil if none does. An old copy
-// stays unfit in either case.
+// check stops the host if it is unfit, and returns the cause. The caller holds mu.
+func (g *Guard) check() error {
+	if !g.enforced {
+		return nil
+	}
+	unfit := g.outdated()
+	if unfit == nil && g.servesAlone {
+		unfit = g.isolation
+	}
+	if unfit != nil {
+		g.config.Fail(unfit)
+	}
+	return unfit
+}
+
+// SetIsolation records why a majority refuses the node, or nil if none does.
 func (g *Guard) SetIsolation(why error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.unfit = cmp.Or(g.outdated(), why)
-	if g.unfit != nil && g.enforced {
-		g.config.Fail(g.unfit)
-	}
+	g.isolation = why
+	_ = g.check() // the host reports it
 }
 
 // Isolated reports whether the node is unfit for a reason that may pass.
 func (g *Guard) Isolated() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.unfit != nil && g.outdated() == nil
+	return g.isolation != nil && g.outdated() == nil
 }
 
 // CheckProgress compares this node's log with what a peer has seen of it.
 func (g *Guard) CheckProgress(peer machine.NodeID, seen control.Progress) {
-	if g.config.Identity.Repaired {
-		return // a repair begins a new log, and has informed the groups of their loss
+	if g.hasUnnumberedRepair() {
+		return
 	}
 	if !g.config.Progress.Lacks(seen) {
 		return
 	}
 	g.config.History.MarkOutdated(peer)
-	g.SetIsolation(nil) // it finds the mark, which overrides any isolation
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	_ = g.check() // the host reports it
+}
+
+// hasUnnumberedRepair reports whether release 7 or an earlier one has begun a new log in the
+// directory. The peers cannot tell that log from the one before it.
+func (g *Guard) hasUnnumberedRepair() bool {
+	return g.config.Identity.Repaired && g.config.Identity.Repair == 0
 }
 
 // outdated returns an error if the data directory is known to be an old copy.
 func (g *Guard) outdated() error {
 	peer := g.config.History.Read().OutdatedBy
-	if peer == 0 || g.config.Identity.Repaired {
+	if peer == 0 || g.hasUnnumberedRepair() {
 		return nil
 	}
 	return fmt.Errorf("host: node %d is %w: it runs on an old copy of its data directory, "+

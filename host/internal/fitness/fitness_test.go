@@ -30,20 +30,28 @@ func TestIsolationStopsOnlyAnEnforcedHost(t *testing.T) {
 	g.SetIsolation(refused)
 	require.True(t, g.Isolated())
 	g.SetIsolation(nil)
-	require.NoError(t, g.Enforce())
-	require.NoError(t, failure)
+	require.NoError(t, g.Enforce(false))
 	g.SetIsolation(refused)
+	require.NoError(t, failure, "Raft commits nothing alone")
+	require.ErrorIs(t, g.Enforce(true), refused)
 	require.Equal(t, refused, failure)
 }
 
-func TestAnOldCopyStaysUnfitUnlessItWasRepaired(t *testing.T) {
-	for repaired, want := range map[bool]error{false: clusterid.ErrRejected, true: nil} {
+func TestAnOldCopyStaysUnfit(t *testing.T) {
+	for name, c := range map[string]struct {
+		id   identity.Identity
+		want error
+	}{
+		"never repaired":        {want: clusterid.ErrRejected},
+		"repaired":              {id: identity.Identity{Repaired: true, Repair: 7}, want: clusterid.ErrRejected},
+		"repaired by release 7": {id: identity.Identity{Repaired: true}},
+	} {
 		var failure error
-		g := newGuard(identity.Identity{Repaired: repaired}, &failure)
+		g := newGuard(c.id, &failure)
 		g.CheckProgress(2, control.Progress{})
 		g.SetIsolation(nil)
 		require.False(t, g.Isolated(), "another survey would not help")
-		require.ErrorIs(t, g.Enforce(), want)
-		require.ErrorIs(t, failure, want)
+		require.ErrorIs(t, g.Enforce(false), c.want, name)
+		require.ErrorIs(t, failure, c.want, name)
 	}
 }

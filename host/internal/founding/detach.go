@@ -17,7 +17,7 @@ var ErrDetached = errors.New("host: the data directory is already detached")
 // BeginDetach makes a directory of the cluster copyOf the only node of another cluster,
 // and marks it as unfinished. It continues an earlier call with the same new name.
 func BeginDetach(rt *sched.Scheduler, dir disk.Folder, copyOf, cluster string) (identity.Identity, error) {
-	id, err := identity.Read(dir)
+	id, err := identity.ReadWithData(dir)
 	if err != nil {
 		return id, err
 	}
@@ -36,6 +36,7 @@ func BeginDetach(rt *sched.Scheduler, dir disk.Folder, copyOf, cluster string) (
 
 	id.Origin = datadir.DetachedOrigin(id.Origin, rt.Text(), id.DirectoryID())
 	id.Cluster = cluster
+	id.ClusterID = ""
 	id.Nodes = []machine.NodeID{id.Node}
 	id.Repaired = false
 	id.Restored = true

@@ -1,8 +1,9 @@
 // Package founding gives a data directory its identity, and checks it at later starts.
 // A new identity comes from the configuration, from the cluster that the node joins, or
-// from a restore or recovery.
+// from a restore or recovery. One from the configuration is Empty until an init: see package
+// lobby.
 //
-// The first start permanently stores the node ID, the cluster name and the initial
+// A node with a cluster has permanently stored the node ID, the cluster name and the initial
 // members. A configuration with one mistake may have others, so all validation runs
 // before the identity is stored.
 package founding
@@ -21,6 +22,8 @@ import (
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -42,11 +45,12 @@ type Start struct {
 	Reserve func() error
 	// Final is Identity.Final for a founder. A node that joins gets that of its cluster.
 	Final bool
+	Rule  creation.Rule
 }
 
 // ReadFinished returns the identity of a directory in which a node could start.
 func ReadFinished(dir disk.Folder) (identity.Identity, error) {
-	id, err := identity.Read(dir)
+	id, err := identity.ReadWithData(dir)
 	if err != nil {
 		return identity.Identity{}, err
 	}
@@ -59,6 +63,9 @@ func ReadFinished(dir disk.Folder) (identity.Identity, error) {
 // Identify returns the identity of the directory if it matches the configuration. An
 // empty directory gets a new identity.
 func (s Start) Identify() (identity.Identity, error) {
+	if id, err := identity.Read(s.Dir); err == nil && id.Empty {
+		return s.restartEmpty(id)
+	}
 	id, err := ReadFinished(s.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err := layout.CheckEmpty(s.Dir, s.Node.Join); err != nil {
@@ -83,6 +90,25 @@ func (s Start) Identify() (identity.Identity, error) {
 	return s.restart(id)
 }
 
+// restartEmpty repeats the first start of a node that has waited for its cluster. Nothing of
+// the last configuration stays, because no peer relies on it.
+func (s Start) restartEmpty(old identity.Identity) (identity.Identity, error) {
+	// The identity must not promise a catalog that is gone.
+	if old.HasCatalog {
+		old.HasCatalog = false
+		if err := identity.Write(s.Dir, old); err != nil {
+			return identity.Identity{}, err
+		}
+	}
+	if err := removeMetadata(s.Dir); err != nil {
+		return identity.Identity{}, err
+	}
+	id := newIdentity(s.Scheduler, s.Node)
+	id.Directory = old.Directory // an init may have recorded it
+	id.Log = old.Log
+	return s.firstStart(id)
+}
+
 func newIdentity(rt *sched.Scheduler, c node.Config) identity.Identity {
 	id := identity.Identity{Cluster: c.Cluster, Node: c.ID, Nodes: c.Nodes()}
 	rt.Read(id.Directory[:])
@@ -95,6 +121,14 @@ func (s Start) firstStart(id identity.Identity) (identity.Identity, error) {
 		return identity.Identity{}, err
 	}
 	id.Final = s.Final
+	id.ClusterID = s.Rule.ClusterID
+	id.Empty = !s.Node.Join && s.Rule.Mode != creation.AtOnce
+	if !id.Empty {
+		// Such a record is about the node that has lost this directory's data.
+		if err := datadir.ForgetRivals(s.Dir); err != nil {
+			return identity.Identity{}, err
+		}
+	}
 	if s.Node.Join {
 		var err error
 		id, err = s.join(id)
@@ -152,7 +186,7 @@ func (s Start) isCorrectable(id identity.Identity) (bool, error) {
 	// The peers that have connected have agreed on the node's name, and on the initial
 	// members if it is Dynamic.
 	sameName := id.Cluster == s.Node.Cluster && id.Node == s.Node.ID
-	return sameName && !s.Node.Dynamic, nil
+	return sameName && !s.Node.Dynamic && id.ClusterID == "", nil
 }
 
 // correct drops the stored settings, and repeats the first start.

@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -38,7 +39,7 @@ func clientOf(self machine.NodeID, nodes map[string]*survey.Description) survey.
 }
 
 func startOf(c node.Config) founding.Start {
-	return founding.Start{Node: c, Dir: disktest.New(1).Folder(), Reserve: func() error { return nil }}
+	return founding.Start{Node: c, Dir: disktest.New(1).Folder(), Reserve: func() error { return nil }, Rule: creation.Rule{Mode: creation.AtOnce}}
 }
 
 func TestWhatARestartMayChange(t *testing.T) {

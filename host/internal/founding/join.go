@@ -1,6 +1,7 @@
 package founding
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ func (s Start) join(id identity.Identity) (identity.Identity, error) {
 	}
 	id.Origin = members[0].Origin
 	id.Nodes = members[0].Nodes
+	id.ClusterID = ""
 	id.Restored = members[0].Restored
 	id.Final = slices.ContainsFunc(members, func(r survey.Response) bool { return r.Upgrade == control.UpgradeFinal })
 
@@ -38,6 +40,7 @@ func (s Start) join(id identity.Identity) (identity.Identity, error) {
 		if err := s.compareSettings(id, r.Description); err != nil {
 			return id, fmt.Errorf("host: node %d cannot join: %w", s.Node.ID, err)
 		}
+		id.ClusterID = cmp.Or(id.ClusterID, r.ClusterID) // some may not have stored it yet
 		maps.Copy(directoryIDs, r.DirectoryIDs)
 		maps.Copy(addresses, r.Addresses)
 	}

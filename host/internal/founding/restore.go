@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/internal/identity"
@@ -38,7 +39,7 @@ func BeginRestore(rt *sched.Scheduler, dir disk.Folder, c node.Config, origin st
 	return id, settings.Write(dir, settings.File{Host: c.Fixed})
 }
 
-// clearForRestore removes what a refused start or an unfinished restore has left. It
+// clearForRestore removes what an empty node or an unfinished restore has left. It
 // fails if the directory has anything else.
 func clearForRestore(dir disk.Folder) error {
 	before, err := identity.Read(dir)
@@ -51,7 +52,7 @@ func clearForRestore(dir disk.Folder) error {
 	if err != nil {
 		return err
 	}
-	if !before.Unfinished {
+	if !before.Unfinished && !before.Empty {
 		return fmt.Errorf("host: the data directory already holds node %d of cluster %q, "+
 			"expected an empty directory", before.Node, before.Cluster)
 	}
@@ -79,11 +80,27 @@ func clearLog(dir disk.Folder) error {
 // MoveToNewCluster makes a directory part of a recovered cluster, whose members are those
 // of the configuration. id is the directory's current identity.
 func MoveToNewCluster(rt *sched.Scheduler, dir disk.Folder, c node.Config, id identity.Identity) error {
-	id.Origin = datadir.RecoveredOrigin(id.Origin, rt.Text())
+	id.Origin = datadir.RecoveredOrigin(id.Origin, datadir.After(rt.Text(), id.ClusterID))
+	id.ClusterID = ""
 	id.Nodes = c.Nodes()
 	id.Repaired = false
 	id.Restored = true
 	return errors.Join(forgetPeers(dir), identity.Write(dir, id))
+}
+
+// removeMetadata removes all metadata files but the identity.
+func removeMetadata(dir disk.Folder) error {
+	names, err := dir.Names()
+	if err != nil {
+		return err
+	}
+	for _, name := range layout.MetadataFiles() {
+		exists := slices.ContainsFunc(names, func(file string) bool { return metafile.Name(file) == name })
+		if exists && name != layout.IdentityFile {
+			err = errors.Join(err, metafile.Remove(dir, name))
+		}
+	}
+	return errors.Join(err, dir.Sync())
 }
 
 // forgetPeers removes all that a directory has stored about the nodes of its cluster.

@@ -1,5 +1,5 @@
 // Package history stores the evidence by which nodes detect a wrong data directory: the
-// age of the cluster, the progress of the peers, and who has rejected this node.
+// progress of the peers, and who has rejected this node.
 package history
 
 import (
@@ -24,7 +24,6 @@ const flushInterval = 10 * time.Second
 
 // File is the content of the history file.
 type File struct {
-	Dates
 	// ExcludedBy has the addresses of the nodes that have last stopped this one. The
 	// configured peers may lack them, and the next start must survey them.
 	ExcludedBy map[machine.NodeID]string `json:"witnesses,omitempty"`
@@ -36,8 +35,6 @@ type File struct {
 	CopyOf string `json:"copy_of,omitempty"`
 	// Progress has the last report of each peer.
 	Progress map[machine.NodeID]control.Progress `json:"progress,omitempty"`
-	// Seen has the time, on this node's wall clock, at which each peer was last seen.
-	Seen map[machine.NodeID]time.Time `json:"seen,omitempty"`
 	datadir.Verdict
 	// Former lists the peers that have left, the earliest first.
 	Former []machine.NodeID `json:"former,omitempty"`
@@ -58,8 +55,6 @@ type History struct {
 	mu    sync.Mutex
 	file  File
 	dirty bool
-	// clock has the time at which this process loaded or set the dates.
-	clock jumpDetector
 }
 
 // New returns an empty History for a data directory.
@@ -68,15 +63,7 @@ func New(rt *sched.Scheduler, dir disk.Folder, logger *slog.Logger) *History {
 }
 
 // Load reads the stored history. Without it, the history begins empty.
-func (h *History) Load(now time.Time) error {
-	h.clock = newJumpDetector(now)
-	err := layout.ReadJSON(h.dir, layout.HistoryFile, &h.file)
-	if now.Before(h.file.LatestFounded) {
-		// The clock was set back by an unknown amount, so the earliest times are unknown.
-		h.file.Dates = Dates{LatestFounded: h.file.LatestFounded}
-	}
-	return err
-}
+func (h *History) Load() error { return layout.ReadJSON(h.dir, layout.HistoryFile, &h.file) }
 
 // Read returns a copy of the history. The caller must not change ExcludedBy or Former.
 func (h *History) Read() File {
@@ -84,7 +71,6 @@ func (h *History) Read() File {
 	defer h.mu.Unlock()
 	f := h.file
 	f.Progress = maps.Clone(f.Progress)
-	f.Seen = maps.Clone(f.Seen)
 	return f
 }
 
@@ -96,48 +82,6 @@ func (h *History) update(change func(*File)) {
 	}
 	h.dirty = true
 	change(&h.file)
-}
-
-// Begin starts the history of a new data directory.
-func (h *History) Begin(now time.Time, d Dates, former []machine.NodeID) {
-	h.update(func(f *File) {
-		f.Dates = d
-		f.Former = former
-		h.clock = newJumpDetector(now)
-	})
-}
-
-// DatesAt adapts the dates to a jump of the clock, and returns them.
-func (h *History) DatesAt(now time.Time) Dates {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	jump := h.clock.advance(now)
-	if jump != 0 {
-		h.file.Dates = h.file.widened(jump, h.clock.wall)
-		h.shiftSightings(jump)
-		h.dirty = true
-	}
-	// The age is at least the uptime. That bound is not stored: it would overstate
-	// the age once a slow clock is corrected.
-	d := h.file.Dates
-	d.LatestFounded = Earlier(d.LatestFounded, h.clock.wall)
-	return d
-}
-
-// Backdate records that the cluster was founded no later than a WallTime.
-func (h *History) Backdate(founded time.Time) {
-	h.update(func(f *File) {
-		f.EarliestFounded = Earlier(f.EarliestFounded, founded)
-		f.LatestFounded = Earlier(f.LatestFounded, founded)
-	})
-}
-
-// Age returns the least time since the cluster was founded, or nil if that is unknown.
-func (h *History) Age(now time.Time) *time.Duration {
-	if h.Read().LatestFounded.IsZero() {
-		return nil
-	}
-	return new(now.Sub(h.DatesAt(now).LatestFounded))
 }
 
 // SetAddress records the node's own address.
@@ -184,16 +128,16 @@ func supersedes(report, last control.Progress) bool {
 	if report.Lacks(last) {
 		return false
 	}
+	if report.Repair != last.Repair {
+		return true // the peer has a new log
+	}
 	// A report without new records is no evidence: its sender may be an idle clone.
 	return report.End > last.End
 }
 
-// ForgetProgress drops the reports and the sightings of these peers.
+// ForgetProgress drops the reports of these peers.
 func (h *History) ForgetProgress(peers []machine.NodeID) {
-	h.update(func(f *File) {
-		nodeset.Delete(f.Progress, peers)
-		nodeset.Delete(f.Seen, peers)
-	})
+	h.update(func(f *File) { nodeset.Delete(f.Progress, peers) })
 }
 
 // Start starts the goroutine that serves FlushSoon.
@@ -205,7 +149,6 @@ func (h *History) FlushSoon() { h.flush.Request() }
 // Flush makes the changes durable. A failure is only logged, so that a node can start
 // on a full disk.
 func (h *History) Flush() {
-	h.DatesAt(h.rt.Now()) // records a jump of the clock
 	h.rt.Lock(&h.writing)
 	defer h.writing.Unlock()
 	wasDirty := h.setDirty(false)

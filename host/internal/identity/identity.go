@@ -8,11 +8,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/internal/nodeset"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -40,7 +42,14 @@ type Identity struct {
 	Unfinished bool             `json:"unfinished,omitempty"`
 	Repaired   bool             `json:"repaired,omitempty"`
 	Restored   bool             `json:"restored,omitempty"`
+	ClusterID  string           `json:"cluster_id,omitempty"`
 
+	// Empty means that the node waits for its cluster, so the directory has no data. The file
+	// exists only to keep the directory ID, which an init may have recorded.
+	Empty bool `json:"empty,omitempty"`
+	// Repair is random, and new after each repair. It is 0 without one, and after one by
+	// release 7 or earlier.
+	Repair uint64 `json:"repair,omitempty"`
 	// Directory is the random ID of the data directory.
 	Directory [16]byte `json:"-"`
 	// HasCatalog means that the file has the format for created or destroyed groups.
@@ -98,6 +107,15 @@ func Read(dir disk.Folder) (Identity, error) {
 	return id, nil
 }
 
+// ReadWithData is Read, but also fails with fs.ErrNotExist if the node is Empty.
+func ReadWithData(dir disk.Folder) (Identity, error) {
+	id, err := Read(dir)
+	if err == nil && id.Empty {
+		return Identity{}, fmt.Errorf("host: node %d has no data, because it has never had a cluster: %w", id.Node, fs.ErrNotExist)
+	}
+	return id, err
+}
+
 func parse(text []byte) (Identity, error) {
 	var stored file
 	if err := json.Unmarshal(text, &stored); err != nil {
@@ -139,6 +157,8 @@ func CheckSameCluster(a, b Identity, knownToA, knownToB map[machine.NodeID]strin
 		return differ("the name", a.Cluster, b.Cluster)
 	case a.Origin != b.Origin:
 		return differ("the origin (a backup or a recovery)", cmp.Or(a.Origin, "none"), cmp.Or(b.Origin, "none"))
+	case clusterid.Differ(a.ClusterID, b.ClusterID):
+		return differ("the cluster ID", cmp.Or(a.ClusterID, "none"), cmp.Or(b.ClusterID, "none"))
 	case !slices.Equal(a.Nodes, b.Nodes):
 		return differ("the list of initial members", a.Nodes, b.Nodes)
 	}

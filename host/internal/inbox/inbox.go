@@ -2,6 +2,7 @@
 package inbox
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/tenet-go/tenet/internal/sched"
@@ -123,6 +124,19 @@ func (b *Inbox) Take(spare []Event) ([]Event, machine.Seq) {
 	b.events = spare[:0]
 	b.bytes = 0
 	return events, b.durable
+}
+
+// TakeInspections returns the queued events of the kind Inspect, and leaves the others.
+func (b *Inbox) TakeInspections() (taken []Event) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.events = slices.DeleteFunc(b.events, func(e Event) bool {
+		if e.Kind == Inspect {
+			taken = append(taken, e)
+		}
+		return e.Kind == Inspect
+	})
+	return taken
 }
 
 // Close refuses further events, and returns those that were not taken.

@@ -124,6 +124,9 @@ func (l *Lifecycle) OnRequest(trigger Trigger, pause time.Duration, task func())
 	})
 }
 
+// Go starts a task that ends when the host stops.
+func (l *Lifecycle) Go(task func()) { l.tasks.Go(l.rt, task) }
+
 // Every starts a goroutine that runs task after each interval until the host stops.
 func (l *Lifecycle) Every(interval time.Duration, task func()) {
 	l.tasks.Go(l.rt, func() {
@@ -146,7 +149,7 @@ func (l *Lifecycle) Hold(task func()) {
 	task()
 }
 
-// Wait waits for the tasks of OnRequest, Every and Hold. Call it after Stop.
+// Wait waits for the tasks of Go, OnRequest, Every and Hold. Call it after Stop.
 func (l *Lifecycle) Wait() {
 	l.mu.Lock()
 	l.waiting = true

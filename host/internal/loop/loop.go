@@ -50,6 +50,8 @@ type Config struct {
 	StallTimeout time.Duration
 	// Connected reports whether the connection to a peer is up.
 	Connected func(machine.NodeID) bool
+	// HasCluster is closed when the machine may get inputs. nil means that it may at once.
+	HasCluster <-chan struct{}
 
 	Handle  *Handle
 	Inbox   *inbox.Inbox
@@ -109,9 +111,6 @@ func New(rt *sched.Scheduler, c Config) *Loop {
 		Log:     c.Log,
 		Request: c.Inbox.RequestSummary,
 	})
-	if c.Tap != nil {
-		l.tap = c.Tap.Tap(c.Group, c.Storage)
-	}
 	c.Blobs.TrackResources(c.Handle.stopped)
 	c.Inbox.TrackResources(c.Handle.stopped)
 
@@ -141,11 +140,21 @@ func (l *Loop) Run(app Application) {
 	l.sizer, _ = app.(sizer)
 
 	defer l.stop()
+	waits := l.config.HasCluster != nil
+	if waits && !l.awaitCluster() {
+		return
+	}
+	if l.config.Tap != nil {
+		l.tap = l.config.Tap.Tap(l.config.Group, l.config.Storage)
+	}
 	if l.tap != nil {
 		l.tap.Recovered(l.config.Protocol, l.config.Storage, l.machine, &l.out)
 	}
 	l.executeOutput() // of the machine's recovery
 	var events []inbox.Event
+	if waits {
+		events = l.runBurst(events) // the wait has taken the signals of these inputs
+	}
 	for {
 		select {
 		case <-sched.Case(l.rt, l.config.Life.Done()):
@@ -160,6 +169,25 @@ func (l *Loop) Run(app Application) {
 			continue
 		}
 		events = l.runBurst(events)
+	}
+}
+
+// awaitCluster lets others look at the machine of an empty node, until that has a cluster. So
+// it writes no record, and sends no message. It reports false if the group stops first.
+func (l *Loop) awaitCluster() bool {
+	for {
+		select {
+		case <-sched.Case(l.rt, l.config.HasCluster):
+			return true
+		case <-sched.Case(l.rt, l.config.Life.Done()):
+			return false
+		case <-sched.Case(l.rt, l.config.Handle.quit):
+			return false
+		case <-sched.Wait(l.rt, l.config.Inbox.Wake()):
+		}
+		for _, e := range l.config.Inbox.TakeInspections() {
+			e.Inspect(l.machine)
+		}
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/history"
+	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/lifecycle"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -50,8 +51,8 @@ func New(c Config) *Reporter { return &Reporter{config: c, due: lifecycle.NewTri
 
 // Begin records where the log of this incarnation begins. Call it before any append,
 // and before Enable and Lacks.
-func (r *Reporter) Begin(directoryID string, incarnation uint64) {
-	r.start = control.Progress{DirectoryID: directoryID, Incarnation: incarnation, Begin: r.config.Position()}
+func (r *Reporter) Begin(id identity.Identity, incarnation uint64) {
+	r.start = control.Progress{DirectoryID: id.DirectoryID(), Incarnation: incarnation, Begin: r.config.Position(), Repair: id.Repair}
 }
 
 // Lacks reports whether this incarnation began without records that a peer has seen.

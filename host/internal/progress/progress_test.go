@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/history"
+	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -26,7 +27,7 @@ func TestReportsAreRecordedAlwaysButSentOnlyWhenEnabled(t *testing.T) {
 	w := &world{}
 	position := uint64(10)
 	r := New(Config{Position: func() uint64 { return position }, Network: w, History: history.New(nil, nil, nil), Peers: w})
-	r.Begin("a", 1)
+	r.Begin(identity.Identity{}, 1)
 	position = 20
 	r.Receive(2, control.Progress{Incarnation: 5, End: 7}.AppendTo(nil))
 	r.PeerChanged(2)
@@ -35,9 +36,9 @@ func TestReportsAreRecordedAlwaysButSentOnlyWhenEnabled(t *testing.T) {
 
 	r.Enable()
 	require.Equal(t, []machine.Data{
-		control.Progress{DirectoryID: "a", Incarnation: 1, Begin: 10, End: 20},
+		control.Progress{DirectoryID: identity.Identity{}.DirectoryID(), Incarnation: 1, Begin: 10, End: 20},
 		control.Message{Seen: control.Progress{DirectoryID: "b", Incarnation: 5, End: 7}},
 	}, w.sent)
-	require.True(t, r.Lacks(control.Progress{DirectoryID: "a", End: 11}))
-	require.False(t, r.Lacks(control.Progress{DirectoryID: "a", End: 10}))
+	require.True(t, r.Lacks(control.Progress{DirectoryID: identity.Identity{}.DirectoryID(), End: 11}))
+	require.False(t, r.Lacks(control.Progress{DirectoryID: identity.Identity{}.DirectoryID(), End: 10}))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/catalog"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/layout"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -22,9 +23,9 @@ const suffix = ".damaged"
 // It returns the new identity, and for each group the result of one call of records. It
 // changes nothing if the directory cannot be repaired.
 func Begin(
-	dir disk.Folder, records func(identity.Identity) ([]machine.Record, error),
+	rt *sched.Scheduler, dir disk.Folder, records func(identity.Identity) ([]machine.Record, error),
 ) (identity.Identity, map[uint64][]machine.Record, error) {
-	id, err := identity.Read(dir)
+	id, err := identity.ReadWithData(dir)
 	if err != nil {
 		return id, nil, err
 	}
@@ -43,6 +44,7 @@ func Begin(
 	// The identity is stored first, so that no node starts after an interrupted repair.
 	id.Unfinished = true
 	id.Repaired = true
+	id.Repair = rt.Rand().Uint64() | 1 // 0 means none
 	id.Log = false
 	if err := identity.Write(dir, id); err != nil {
 		return id, nil, err

@@ -17,7 +17,7 @@ func TestARepairKeepsTheFilesOfEarlierOnes(t *testing.T) {
 	dir := disktest.New(1).Folder()
 	none := func(identity.Identity) ([]machine.Record, error) { return nil, nil }
 	require.NoError(t, identity.Write(dir, identity.Identity{Node: 1, Log: true}))
-	_, _, err := repair.Begin(dir, none)
+	_, _, err := repair.Begin(nil, dir, none)
 	require.ErrorContains(t, err, "has never had a peer")
 
 	require.NoError(t, metafile.WriteJSON(dir, layout.PeersFile, map[int]string{2: "b"}))
@@ -25,9 +25,10 @@ func TestARepairKeepsTheFilesOfEarlierOnes(t *testing.T) {
 	require.NoError(t, err)
 	for range 2 {
 		require.NoError(t, metafile.WritePlain(sub, "a", nil))
-		id, initial, err := repair.Begin(dir, none)
+		id, initial, err := repair.Begin(nil, dir, none)
 		require.NoError(t, err)
-		require.Equal(t, identity.Identity{Node: 1, Unfinished: true, Repaired: true}, id)
+		require.NotZero(t, id.Repair)
+		require.Equal(t, identity.Identity{Node: 1, Unfinished: true, Repaired: true, Repair: id.Repair}, id)
 		require.Contains(t, initial, uint64(7))
 	}
 	names, err := sub.Names()

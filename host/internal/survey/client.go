@@ -41,14 +41,14 @@ type Client struct {
 	Self      machine.NodeID
 	// Dial opens a connection of the right Kind.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
+	// AcceptsEmpty means that the description of an empty node counts as a response.
+	AcceptsEmpty bool
 }
 
-// Response is a peer's description, with the circumstances of its arrival.
+// Response is a peer's description, with the way in which it was reached.
 type Response struct {
 	*Description
 	Target Target
-	// Requested and Received bound the time of the description.
-	Requested, Received time.Time
 }
 
 // Report returns the response as the rules need it.
@@ -56,22 +56,19 @@ func (r Response) Report() clusterid.Report {
 	report := r.Target
 	report.ID = r.Node
 	report.Cluster = r.Cluster()
-	report.Quorum = r.Quorum || r.Withdrawn
-	report.Withdrawn = r.Withdrawn
+	report.Quorum = r.Quorum
+	report.Empty = r.Empty
 	report.Voters = r.Voters
 	if len(r.Voters) == 0 { // a node that joins may know no member yet
 		report.Voters = []machine.NodeID{r.Node}
 	}
-	if r.Age != nil {
-		report.Founded = r.Requested.Add(-*r.Age)
-	}
 	return report
 }
 
-// fetch returns the response of a target, and then sends it own, unless that is nil.
-func (c Client) fetch(ctx context.Context, target Target, own *Description) (Response, error) {
+// fetch returns the response of a target.
+func (c Client) fetch(ctx context.Context, target Target) (Response, error) {
 	rt := c.Scheduler
-	r := Response{Target: target, Requested: rt.Now()}
+	r := Response{Target: target}
 	conn, err := c.Dial(ctx, target.Address)
 	if err != nil {
 		return Response{}, err
@@ -85,30 +82,19 @@ func (c Client) fetch(ctx context.Context, target Target, own *Description) (Res
 	if err != nil {
 		return Response{}, fmt.Errorf("the node at %s does not accept new nodes: %w", target.Address, err)
 	}
-	r.Received = rt.Now()
-	if own != nil && r.Node == target.ID {
-		own.Send(rt, conn)
+	if r.Empty && !c.AcceptsEmpty {
+		return Response{}, fmt.Errorf("the node at %s is empty, and waits for its cluster", target.Address)
 	}
 	return r, nil
 }
 
 // fetchInTime is fetch, limited to Timeout.
-func (c Client) fetchInTime(ctx context.Context, target Target, own *Description) (r Response, err error) {
+func (c Client) fetchInTime(ctx context.Context, target Target) (r Response, err error) {
 	err = lookup.Within(ctx, c.Scheduler, Timeout, func(ctx context.Context) error {
-		r, err = c.fetch(ctx, target, own)
+		r, err = c.fetch(ctx, target)
 		return err
 	})
 	return r, err
-}
-
-// Notify leaves this node's description with the targets. It takes at most Timeout.
-func (c Client) Notify(ctx context.Context, own *Description, targets []Target) {
-	var requests sched.WaitGroup
-	for _, target := range targets {
-		// A target that fails is notified after the next survey.
-		requests.Go(c.Scheduler, func() { _, _ = c.fetchInTime(ctx, target, own) })
-	}
-	requests.Wait(c.Scheduler)
 }
 
 // FetchEach returns the responses of the targets that respond, in order, and the errors
@@ -118,35 +104,9 @@ func (c Client) FetchEach(ctx context.Context, targets []Target) ([]Response, er
 	failures := make([]error, len(targets))
 	var requests sched.WaitGroup
 	for i, target := range targets {
-		requests.Go(c.Scheduler, func() { responses[i], failures[i] = c.fetch(ctx, target, nil) })
+		requests.Go(c.Scheduler, func() { responses[i], failures[i] = c.fetch(ctx, target) })
 	}
 	requests.Wait(c.Scheduler)
 	responses = slices.DeleteFunc(responses, func(r Response) bool { return r.Description == nil })
 	return responses, errors.Join(failures...)
-}
-
-// NeverJoined reports whether it is certain that the absent nodes have never taken part
-// in the cluster of own. A node stores the directory ID of a peer before it exchanges a
-// message with it, so this node and all the others can confirm that. If one of the
-// others does not respond, the result is false.
-func (c Client) NeverJoined(ctx context.Context, own *Description, absent, others []machine.NodeID) bool {
-	if !own.FoundedWithout(absent) {
-		return false
-	}
-	var targets []Target
-	for _, id := range others {
-		// The configured addresses may be outdated, so these are the current ones.
-		targets = append(targets, Target{ID: id, Address: own.Addresses[id]})
-	}
-	responses, err := c.FetchEach(ctx, targets)
-	if err != nil {
-		return false
-	}
-	for _, r := range responses {
-		// Another node, or one of another cluster, may have taken the address.
-		if r.Node != r.Target.ID || !r.recognizes(own) || !r.FoundedWithout(absent) {
-			return false
-		}
-	}
-	return true
 }

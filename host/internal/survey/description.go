@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"slices"
-	"time"
 
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/identity"
@@ -36,9 +35,11 @@ type Description struct {
 
 	// Node is the sender.
 	Node machine.NodeID `json:"node,omitempty"`
-	// Age is the least time since the cluster was founded, or nil if that is unknown.
-	// Unlike a date, it does not need synchronized clocks.
-	Age *time.Duration `json:"age,omitempty"`
+	// ClusterID is "" while the sender has none. Proposal is then the one that it proposes.
+	ClusterID string `json:"cluster_id,omitempty"`
+	Proposal  string `json:"proposal,omitempty"`
+	// Empty means that the sender waits for its cluster. It tells that only to this release.
+	Empty bool `json:"empty,omitempty"`
 	// Progress has the last report of each peer.
 	Progress map[machine.NodeID]control.Progress `json:"progress,omitempty"`
 	// Former lists the peers that have left, the earliest first.
@@ -54,12 +55,6 @@ type Description struct {
 
 	// Voters are those of the sender's cluster, or all its members.
 	Voters []machine.NodeID `json:"voters,omitempty"`
-	// Withdrawn means that the sender is about to give way. It then claims no quorum.
-	Withdrawn bool `json:"withdrawn,omitempty"`
-
-	// Silences has the time since the sender last saw each of its present and former
-	// peers.
-	Silences map[machine.NodeID]time.Duration `json:"silences,omitempty"`
 
 	// Upgrade is "" for release 7, which sends no Members either. Those are the current
 	// members of all the sender's groups.
@@ -76,6 +71,8 @@ func Describe(c node.Config, id identity.Identity) *Description {
 		Shared:   c.Shared,
 		Restored: id.Restored,
 		Node:     id.Node,
+
+		ClusterID: id.ClusterID,
 	}
 }
 
@@ -101,14 +98,14 @@ func (d *Description) DirectoryID() string { return d.DirectoryIDs[d.Node] }
 // Knows reports whether the sender has recorded a directory ID for a node.
 func (d *Description) Knows(id machine.NodeID) bool { return d.DirectoryIDs[id] != "" }
 
-// recognizes reports whether the sender knows a node with the data directory that it has.
-func (d *Description) recognizes(other *Description) bool {
+// Recognizes reports whether the sender knows a node with the data directory that it has.
+func (d *Description) Recognizes(other *Description) bool {
 	return d.Knows(other.Node) && d.DirectoryIDs[other.Node] == other.DirectoryID()
 }
 
 // Cluster returns the sender's cluster.
 func (d *Description) Cluster() clusterid.Cluster {
-	return clusterid.Cluster{Origin: d.Origin, Nodes: d.Nodes, Directories: d.DirectoryIDs}
+	return clusterid.Cluster{ID: d.ClusterID, Origin: d.Origin, Nodes: d.Nodes, Directories: d.DirectoryIDs}
 }
 
 // Reaches reports whether the sender is a node, or has a connection to it.
@@ -119,11 +116,4 @@ func (d *Description) Reaches(id machine.NodeID) bool {
 // ReachesMajority reports whether the sender reaches a majority of the members.
 func (d *Description) ReachesMajority(members []machine.NodeID) bool {
 	return 2*len(nodeset.Filter(members, d.Reaches)) > len(members)
-}
-
-// FoundedWithout reports whether the sender knows none of the nodes, in a cluster of
-// known age. A cluster has no age if release 3 or an earlier one has founded it. An
-// absent founder of such a cluster is not presumed to run the current program.
-func (d *Description) FoundedWithout(nodes []machine.NodeID) bool {
-	return d.Age != nil && !slices.ContainsFunc(nodes, d.Knows)
 }

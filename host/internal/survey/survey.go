@@ -33,14 +33,23 @@ type Result struct {
 	Responses []Response
 	// Errors are those of the sought targets.
 	Errors map[machine.NodeID]error
-	// Refusals are those of the targets that share no protocol version with this node.
-	Refusals []Refusal
+	// Incompatible is the refusal of a target that shares no protocol version with this
+	// node, or nil.
+	Incompatible error
 }
 
-// Refusal is the failed handshake with a target.
-type Refusal struct {
-	Target Target
-	Err    error
+// FirstError returns the error of the sought target with the lowest ID, or nil.
+func (r Result) FirstError() error {
+	if len(r.Errors) == 0 {
+		return nil
+	}
+	return r.Errors[nodeset.Sorted(r.Errors)[0]]
+}
+
+// Ask is Survey for a node without peers. It waits for all targets, and returns the
+// response of any node at their addresses.
+func (c Client) Ask(ctx context.Context, targets []Target) Result {
+	return c.Survey(ctx, &Description{}, targets, true)
 }
 
 // Survey fetches the descriptions of several nodes at once. own describes this node.
@@ -58,11 +67,11 @@ func (c Client) Survey(parent context.Context, own *Description, targets []Targe
 	var requests sched.WaitGroup
 	for _, target := range targets {
 		requests.Go(rt, func() {
-			r, err := c.fetchInTime(ctx, target, nil)
+			r, err := c.fetchInTime(ctx, target)
 			mu.Lock()
 			defer mu.Unlock()
 			if errors.Is(err, transport.NoCommonVersion) {
-				result.Refusals = append(result.Refusals, Refusal{Target: target, Err: err})
+				result.Incompatible = err
 			}
 			if err != nil {
 				if target.Sought {
@@ -74,7 +83,7 @@ func (c Client) Survey(parent context.Context, own *Description, targets []Targe
 				return // the address is stale
 			}
 			result.Responses = append(result.Responses, r)
-			if awaitAll || !r.recognizes(own) {
+			if awaitAll || !r.Recognizes(own) {
 				return
 			}
 			recognizing++
@@ -98,7 +107,7 @@ func (c Client) findNamesakes(ctx context.Context, own *Description, responses [
 	var targets []Target
 	for _, r := range responses {
 		target := Target{ID: c.Self}
-		if !r.recognizes(own) {
+		if !r.Recognizes(own) {
 			// The node that the peer knows may have advertised another address.
 			target.Address = r.Overridden[c.Self]
 		} else if len(own.Connected) == 0 && r.Reaches(c.Self) {
@@ -113,8 +122,7 @@ func (c Client) findNamesakes(ctx context.Context, own *Description, responses [
 	if len(targets) == 0 {
 		return nil
 	}
-	// Without a directory ID, the survey looks no further.
-	found := c.Survey(ctx, &Description{}, targets, true).Responses
+	found := c.Ask(ctx, targets).Responses
 	return slices.DeleteFunc(found, func(r Response) bool { return r.Node != c.Self })
 }
 

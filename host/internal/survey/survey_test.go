@@ -65,20 +65,3 @@ func TestAnotherNodeAtAPeersAddressCountsOnlyForAnEmptyNode(t *testing.T) {
 	require.Empty(t, client.Survey(t.Context(), &Description{Node: 1, DirectoryIDs: table{1: "a"}}, targets, false).Responses)
 	require.Len(t, client.Survey(t.Context(), &Description{Node: 1}, targets, false).Responses, 1)
 }
-
-func TestNeverJoined(t *testing.T) {
-	age := new(time.Hour)
-	own := &Description{Node: 1, Age: age, DirectoryIDs: table{1: "a"}, Addresses: table{2: "two"}}
-	for name, c := range map[string]struct {
-		other Description
-		want  bool
-	}{
-		"confirmed":       {Description{Node: 2, Age: age, DirectoryIDs: table{1: "a"}}, true},
-		"it has joined":   {Description{Node: 2, Age: age, DirectoryIDs: table{1: "a", 3: "c"}}, false},
-		"another cluster": {Description{Node: 2, Age: age, DirectoryIDs: table{1: "x"}}, false},
-		"unknown age":     {Description{Node: 2, DirectoryIDs: table{1: "a"}}, false},
-	} {
-		client := clientOf(map[string]*Description{"two": &c.other})
-		require.Equal(t, c.want, client.NeverJoined(t.Context(), own, []machine.NodeID{3}, []machine.NodeID{2}), name)
-	}
-}

@@ -7,18 +7,25 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host/internal/survey"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/machine"
 )
 
-// findMembers returns the responses of the other members that run this release. It fails
-// unless all members do. A process may run other groups than its peers, so the members of
-// each member count too.
-func findMembers(ctx context.Context, client survey.Client, own *survey.Description) ([]survey.Response, error) {
-	c := census{known: []*survey.Description{own}, asked: map[machine.NodeID]bool{own.Node: true}}
+// takeCensus asks the other members. A process may run other groups than its peers, so the
+// members of each member count too.
+func takeCensus(ctx context.Context, client survey.Client, own *survey.Description) *census {
+	c := &census{known: []*survey.Description{own}, asked: map[machine.NodeID]bool{own.Node: true}}
 	for targets := c.nextTargets(); len(targets) > 0; targets = c.nextTargets() {
 		responses, _ := client.FetchEach(ctx, targets) // the verdict names those that are missing
 		c.add(targets, responses)
 	}
+	return c
+}
+
+// findMembers returns the responses of the other members that run this release. It fails
+// unless all members do.
+func findMembers(ctx context.Context, client survey.Client, own *survey.Description) ([]survey.Response, error) {
+	c := takeCensus(ctx, client, own)
 	return c.upgraded, errors.Join(c.verdict(), ctx.Err())
 }
 
@@ -62,7 +69,7 @@ func (c *census) add(targets []survey.Target, responses []survey.Response) {
 
 // isMember is false if another node, or one of another cluster, has taken the address.
 func (c *census) isMember(r survey.Response) bool {
-	if r.Node != r.Target.ID || r.Origin != c.known[0].Origin {
+	if r.Node != r.Target.ID || r.Origin != c.known[0].Origin || clusterid.Differ(r.ClusterID, c.known[0].ClusterID) {
 		return false
 	}
 	return !slices.ContainsFunc(c.known, func(d *survey.Description) bool {
@@ -88,6 +95,6 @@ func (c *census) verdict() error {
 // met a founder. It has no data then, and cannot lose any by being refused.
 func (c *census) hasNeverStarted(id machine.NodeID) bool {
 	return !slices.ContainsFunc(c.known, func(d *survey.Description) bool {
-		return !slices.Contains(d.Nodes, id) || !d.FoundedWithout([]machine.NodeID{id})
+		return !slices.Contains(d.Nodes, id) || d.Knows(id)
 	})
 }

@@ -1,4 +1,5 @@
-// Package upgrade ends the period in which a cluster can go back to release 7.
+// Package upgrade ends the period in which a cluster can go back to release 7, and gets an
+// ID for a cluster that has none.
 //
 // A node's upgrade is final once its identity file says so. Release 7 then refuses the
 // data directory, and the node refuses such peers. Only then may it write forms that

@@ -12,6 +12,7 @@ import (
 
 // Net is a simulated network. Links have no faults or delay by default.
 type Net struct {
+	isLocal bool
 	rt      *sched.Scheduler
 	mu      sync.Mutex // of everything in this package
 	random  *rand.Rand
@@ -43,6 +44,17 @@ func New(seed uint64) *Net {
 		links: map[way]*link{},
 	}
 }
+
+// NewLocal is like [New], but all addresses count as those of loopback. So a cluster on it
+// needs no init: it creates itself once all its initial members run, and are empty.
+func NewLocal(seed uint64) *Net {
+	n := New(seed)
+	n.isLocal = true
+	return n
+}
+
+// IsLocal reports whether the host's network comes from [NewLocal].
+func (h *Host) IsLocal() bool { return h.net.isLocal }
 
 // Simulate makes the network use the main process of Tenet's deterministic
 // simulator instead of the Go runtime. It is called before any other method.

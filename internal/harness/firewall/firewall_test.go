@@ -29,7 +29,7 @@ type guarded struct {
 }
 
 func newGuarded(t *testing.T) *guarded {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	listener, err := network.Host("b").Listen(":1")
 	require.NoError(t, err)
 	return &guarded{Network: network.Host("a"), listener: listener}

@@ -38,7 +38,7 @@ func Run(t *testing.T, d *service.Description, scenario string, seed uint64, fix
 	outcome := &contract.Outcome{}
 	sched.PollLocks.Store(true)
 	synctest.Test(t, func(*testing.T) {
-		p := &platform{turns: service.NewTurns(seed), net: transporttest.New(seed), begun: time.Now(), log: log}
+		p := &platform{turns: service.NewTurns(seed), net: transporttest.NewLocal(seed), begun: time.Now(), log: log}
 		p.running, p.stop = context.WithCancel(context.Background())
 		p.Logf("%s, %s, seed %d: %v", d.Name, scenario, seed, settings)
 		p.Main().Go(func() {

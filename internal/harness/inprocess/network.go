@@ -22,6 +22,9 @@ type network struct {
 	closed  bool
 }
 
+// IsLocal lets the nodes create their cluster themselves.
+func (*network) IsLocal() bool { return true }
+
 // close closes all sockets, also those that are opened later.
 func (n *network) close() {
 	n.mu.Lock()

@@ -279,7 +279,7 @@ func (w *World) inject(f Fault, target machine.NodeID) {
 	injected, hit := false, w.watch(f, m)
 	w.accompany()
 	if own := w.service.Faults[f.Kind]; own != nil {
-		injected = own(f, m)
+		injected = !w.isCreating && own(f, m)
 	} else if end := commonFaults[f.Kind](w, f, m); end != nil {
 		w.Sleep(f.For)
 		end()

@@ -52,7 +52,11 @@ func (p *Process) watchApplication(d *disktest.Disk, group uint64) tap.Listener 
 	if p.world.proofs == nil {
 		return nil
 	}
-	return p.world.proofs.Listener(p.place(d, group))
+	listen := func() tap.Listener { return p.world.proofs.Listener(p.place(d, group)) }
+	if isEmpty(d) {
+		return &waitingListener{disk: d, listen: listen}
+	}
+	return listen()
 }
 
 // Listener implements tap.Source.

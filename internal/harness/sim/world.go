@@ -88,6 +88,8 @@ type World struct {
 	over     time.Duration // when the last one ends
 	// healing says that no more faults begin, and idle that no more operations do.
 	healing, idle bool
+	// needsInit and isCreating are set by NeedInit and CreateCluster.
+	needsInit, isCreating bool
 }
 
 // Result is the outcome of a run.

@@ -46,8 +46,8 @@ var purityRules = []rule{
 var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "UTC", "Local", "In", "Round", "Truncate"}
 
 // wallClockFiles are where the wall clock may be read. Idle sessions expire by it,
-// and it gives the age of a cluster, since both outlive processes.
-var wallClockFiles = []string{"replicated/internal/session/session.go", "host/internal/history/dates.go"}
+// since they outlive processes.
+var wallClockFiles = []string{"replicated/internal/session/session.go"}
 
 func wallTimes(t *tree) []violation {
 	var found []violation

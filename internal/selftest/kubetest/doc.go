@@ -12,7 +12,7 @@
 // manifests, and the certificates from the script. It runs the pods as processes
 // on 127.0.0.x, with other ports and paths, and with one added source file that
 // points them to the test's DNS server. Four clients read and write throughout,
-// and their history must be linearizable. It sends no administrative request:
+// and their history must be linearizable. Its only administrative request is the init:
 //
 //  1. Three founders start, one of them late. Then four more pods start at once.
 //  2. Three leave one at a time. The other four restart one at a time at new
@@ -21,7 +21,7 @@
 //  4. All are killed and return at new addresses, and then at each other's.
 //  5. The four that left are removed, and one of them returns on its volume.
 //
-// A third test reads the commands to repair, recover and restore tenet-kv from the
+// A third test reads the commands to create, repair, recover and restore tenet-kv from the
 // manual, and runs them on such pods. It plays the part of kubectl. The script
 // on-volume.sh runs unchanged, and its command gets the pod's directory for /data.
 //

@@ -3,15 +3,19 @@
 package kubetest
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 // TestLifeOfAStatefulSet only starts and stops processes, and deletes a volume.
@@ -52,7 +56,26 @@ func (c life) found() {
 	})
 	require.Zero(c.t, c.pods[0].served.Load()+c.pods[1].served.Load())
 	c.start(2)
+	await(c.t, "the advice to create the cluster", func() error {
+		if !strings.Contains(c.pods[0].output(), "all initial members run, and are empty") {
+			return errors.New("the log has none")
+		}
+		return nil
+	})
+	require.Zero(c.t, c.pods[0].served.Load())
+	c.create()
 	c.settle("3 founders, one of them late")
+}
+
+// create does what "tenet node init" does with the administrator's certificate.
+func (c life) create() {
+	admin := filepath.Join(c.secrets, c.Metadata.Name+"-admin")
+	tls := &transport.TLS{Cert: filepath.Join(admin, "tls.crt"), Key: filepath.Join(admin, "tls.key"), CA: filepath.Join(admin, "ca.crt"), Roles: true}
+	ctx, cancel := context.WithTimeout(c.t.Context(), time.Minute)
+	defer cancel()
+	created, err := replicated.Init(ctx, c.address(c.pods[0], "peer"), replicated.ClientConfig{Cluster: c.Metadata.Name, TLS: tls})
+	require.NoError(c.t, err)
+	require.False(c.t, created.Existed)
 }
 
 func (c life) scale() {

@@ -26,8 +26,9 @@ func TestTheManualsRunbooks(t *testing.T) {
 	optIn(t)
 	r := newRunbook(t)
 	r.start(0, 1, 2)
+	r.assignments = "certs=" + r.secrets + "\n"
+	r.follow("**Create the cluster**", "Do not make this a Job")
 	r.awaitCluster()
-	r.joinOnly()
 	r.increment()
 
 	r.follow("**Repair**", "**Recover**")
@@ -65,6 +66,8 @@ type runbook struct {
 	assignments string
 	// doomed has the running pods whose claims are being deleted.
 	doomed map[int]bool
+	// forwarded is the address to which localhost:2380 leads.
+	forwarded string
 }
 
 func newRunbook(t *testing.T) *runbook {
@@ -79,13 +82,6 @@ func newRunbook(t *testing.T) *runbook {
 	run(t, "go", "build", "-C", root, "-buildvcs=false", "-ldflags=-s -w", "-o", filepath.Dir(r.program), "./cmd/tenet")
 	r.began = time.Now()
 	return r
-}
-
-// joinOnly changes the template as the manual demands, for the pods that start later.
-func (r *runbook) joinOnly() {
-	i := slices.Index(r.Args, "--join-only=false")
-	require.NotEqual(r.t, -1, i)
-	r.Args[i] = "--join-only=true"
 }
 
 var codeBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
@@ -117,10 +113,11 @@ func (r *runbook) shell(line string) {
 	for _, p := range r.running() {
 		pods = append(pods, p.name)
 	}
+	line = strings.ReplaceAll(line, "localhost:2380", r.forwarded)
 	command := exec.Command("bash", "-euc", r.assignments+line)
 	command.Dir = r.workDir
 	command.Env = []string{
-		"PATH=" + must(filepath.Abs("testdata")) + ":" + os.Getenv("PATH"),
+		"PATH=" + must(filepath.Abs("testdata")) + ":" + filepath.Dir(r.program) + ":" + os.Getenv("PATH"),
 		"KUBETEST_PODS=" + strings.Join(pods, " "),
 		"KUBETEST_DISKS=" + r.disks,
 		"KUBETEST_IMAGE=" + filepath.Dir(r.program),
@@ -136,6 +133,12 @@ func (r *runbook) kubectl(args []string) {
 		r.scale(must(strconv.Atoi(strings.TrimPrefix(args[2], "--replicas="))))
 	case strings.HasPrefix(command, "wait --for=delete pod -l app=tenet-kv "):
 		require.Empty(r.t, r.pods)
+	case command == "wait --for=jsonpath={.status.phase}=Running pod/tenet-kv-0":
+		require.NotNil(r.t, r.pods[0])
+	case command == "port-forward pod/tenet-kv-0 2380 &":
+		r.forwarded = r.address(r.pods[0], "peer")
+	case command == "rollout status statefulset/tenet-kv":
+		r.awaitCluster()
 	case strings.HasPrefix(command, "delete pvc "):
 		r.deleteClaims(args[2:])
 	case strings.HasPrefix(command, "delete pod "):

@@ -18,6 +18,9 @@ func Network(n transport.Network) transport.Network { return network{n} }
 
 type network struct{ transport.Network }
 
+// IsLocal lets the cluster create itself, as one of release 6 does.
+func (network) IsLocal() bool { return true }
+
 func (n network) Dial(ctx context.Context, address string) (net.Conn, error) {
 	c, err := n.Network.Dial(ctx, address)
 	if err != nil {

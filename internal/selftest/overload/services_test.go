@@ -109,7 +109,7 @@ func startCluster(t *testing.T, service string, delay *atomic.Int64) (write writ
 	sched.PollLocks.Store(true)
 	t.Cleanup(func() { sched.PollLocks.Store(false) })
 
-	network, peers := transporttest.New(1), map[machine.NodeID]string{1: "node1:1", 2: "node2:1", 3: "node3:1"}
+	network, peers := transporttest.NewLocal(1), map[machine.NodeID]string{1: "node1:1", 2: "node2:1", 3: "node3:1"}
 	for id := machine.NodeID(1); id <= 3; id++ {
 		h, err := host.Open(host.Config{
 			ID: id, Cluster: "test", Listen: peers[id], Peers: peers, SegmentBytes: 1 << 20, Logger: slog.New(slog.DiscardHandler),

@@ -120,7 +120,7 @@ type clipperCluster struct {
 }
 
 func newClipperCluster(t *testing.T, name string) *clipperCluster {
-	c := &clipperCluster{T: t, name: name, dir: t.TempDir(), result: clip.result, network: transporttest.New(1)}
+	c := &clipperCluster{T: t, name: name, dir: t.TempDir(), result: clip.result, network: transporttest.NewLocal(1)}
 	t.Cleanup(c.stop)
 	return c
 }

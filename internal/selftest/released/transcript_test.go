@@ -100,7 +100,7 @@ type env struct {
 var peers = replicated.Peers{1: "node1:7000", 2: "node2:7000", 3: "node3:7000"}
 
 func newEnv(t *testing.T, release string, f fixture) *env {
-	return &env{T: t, fixture: f, release: release, dir: t.TempDir(), segmentBytes: 64 << 10, network: transporttest.New(1)}
+	return &env{T: t, fixture: f, release: release, dir: t.TempDir(), segmentBytes: 64 << 10, network: transporttest.NewLocal(1)}
 }
 
 // path returns the path of one of the release's files.

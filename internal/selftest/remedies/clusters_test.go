@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	twoClustersAdvice = "Both clusters may have accepted writes, and nothing was erased."
-	wipedAdvice       = "To return it to their cluster, move its data directory away"
+	twoClustersAdvice = "this node's cluster was restored or recovered, and nodes %v run the new one."
+	unblockAdvice     = `If that cluster is gone for good, run "tenet node unblock --dir DIR rivals"`
 )
 
 // The remedies for two clusters with one name.
@@ -33,7 +33,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "two clusters, and the stopped one is kept",
-		advice: []string{`If their cluster is gone for good, run "tenet node unblock --dir DIR rivals"`},
+		advice: []string{unblockAdvice},
 		manual: []quote{
 			{failures, "[unblock](#unblock-a-node) its nodes with the reason `rivals`"},
 			{failures, "remove those that are still members, and add nodes with new node IDs"},
@@ -51,7 +51,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "two clusters, and a corrupt record of the other one",
-		advice: []string{`if that cluster is gone for good, run "tenet node unblock --dir DIR rivals", and otherwise see`},
+		advice: []string{unblockAdvice},
 		on:     []service{onRaft},
 		cause: func(w *world) {
 			meetRecoveredNode(w)
@@ -59,89 +59,8 @@ var _ = register(
 			w.corrupt(2, "NODE-RIVALS/ADDRESSES*")
 			w.failToStart(2)
 		},
-		follow: keepStoppedCluster,
-		harmless: func(w *world) {
-			meetRecoveredNode(w)
-			w.stop(1)
-			w.corrupt(2, "NODE-RIVALS/ADDRESSES")
-			w.failToStart(2)
-			keepStoppedCluster(w)
-		},
-	},
-	remedy{
-		name:   "a new node that was started without Join",
-		advice: []string{`start it with Join (flag -join), and run "tenet node add`},
-		on:     bothLogs,
-		cause: func(w *world) {
-			id := w.newJoiner()
-			w.servers[id].join = false
-			w.failToStart(id)
-		},
-		follow: func(w *world) {
-			w.servers[4].join = true
-			w.service.change(w, nil, 4)
-		},
-		harmless: func(w *world) { w.add() },
-	},
-	remedy{
-		name:   "a new node that has founded a cluster",
-		advice: []string{"To add this node to their cluster, move its data directory away"},
-		on:     bothLogs,
-		cause: func(w *world) {
-			id := w.newJoiner()
-			w.servers[id].join = false
-			w.isolate(id)
-			w.start(id)
-			w.rejoin(id)
-			w.refused(w.awaitFailure(id))
-		},
-		follow: func(w *world) {
-			w.emptyDisk(4)
-			w.servers[4].join = true
-			w.service.change(w, nil, 4)
-		},
-		harmless: func(w *world) { w.add() },
-	},
-	remedy{
-		name:   "a wiped founder that returns",
-		advice: []string{wipedAdvice},
-		manual: []quote{{failures, "Move its data directory away. A named node then joins at its next start."}},
-		on:     []service{onRaft, onMultiPaxos, onNames},
-		nodes:  1,
-		cause:  wipeFounder,
-		follow: func(w *world) {
-			w.emptyDisk(1)
-			if w.service.named {
-				w.start(1)
-			} else {
-				w.replace(1)
-			}
-		},
-		harmless: partitionFounder,
-	},
-	remedy{
-		name:   "a wiped founder that continues alone",
-		advice: []string{`give it an address and seeds that they do not use, and run "tenet node unblock --dir DIR wiped"`},
-		manual: []quote{{failures, "[unblock](#unblock-a-node) it with the reason `wiped`"}},
-		on:     []service{onRaft, onNames},
-		nodes:  1,
-		cause:  wipeFounder,
-		follow: func(w *world) {
-			w.servers[1].host = "separate"
-			w.servers[1].peers = w.peersOf(1)
-			w.edit = func(c *replicated.Config) {
-				if w.service.named {
-					c.Naming.Seeds = []string{"separate:1"}
-				}
-			}
-			w.must(w.unblock(1, "wiped"))
-			w.start(1)
-			w.pass(time.Minute)
-			// From here on, the story is about the separate cluster and its one write.
-			w.crash(2, 3)
-			w.acknowledged = []int{w.writes}
-		},
-		harmless: partitionFounder,
+		follow:   keepStoppedCluster,
+		harmless: partitionAndHeal,
 	},
 )
 
@@ -149,8 +68,7 @@ var _ = register(
 var _ = register(
 	remedy{
 		name:   "a named node whose twin is gone",
-		advice: []string{`if it is gone for good, stop this node and run "tenet node unblock --dir DIR twin"`},
-		manual: []quote{{names, "If several nodes have restored the same backup in that way, one starts."}},
+		manual: []quote{{names, "If several have restored the same backup, one starts."}},
 		on:     []service{onNames},
 		cause: func(w *world) {
 			restoreTwins(w)
@@ -159,22 +77,31 @@ var _ = register(
 			w.crash(1)
 		},
 		follow: func(w *world) {
-			w.stop(2)
-			w.must(w.unblock(2, "twin"))
 			w.emptyDisk(1)
-			w.start(1, 2, 3)
-		},
-		harmless: func(w *world) {
-			restoreTwins(w)
-			w.emptyDisk(1)
-			w.refused(w.unblock(2, "twin"))
-			w.start(1, 2, 3)
+			w.start(1, 3)
 		},
 	},
 	remedy{
+		name:   "a backup that was restored beside a cluster",
+		advice: []string{"to keep that, empty this node's data directory"},
+		on:     []service{onNames},
+		cause: func(w *world) {
+			w.takeBackup(1)
+			w.crash(3)
+			w.restore(3)
+			w.launch(3)
+		},
+		follow: func(w *world) {
+			w.stop(3)
+			w.emptyDisk(3)
+			w.start(3)
+		},
+		harmless: losePower,
+	},
+	remedy{
 		name:   "a named node that has met a lost cluster",
-		advice: []string{"start a member, or empty that node's data directory to found a new cluster"},
-		manual: []quote{{names, "To found a cluster again, stop all nodes, empty all data directories"}},
+		advice: []string{"start a member or, if all data is lost, empty that node's data directory"},
+		manual: []quote{{names, "To create a cluster again, stop all nodes, empty all data directories"}},
 		on:     []service{onNames},
 		cause: func(w *world) {
 			// The node erases its data after its removal, but remembers the cluster.
@@ -189,7 +116,8 @@ var _ = register(
 		follow: func(w *world) {
 			w.stop(2)
 			w.emptyDisk(2)
-			w.start(2)
+			w.launch(2)
+			w.init(1)
 			w.acknowledged = nil
 		},
 		harmless: func(w *world) {
@@ -256,7 +184,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "a named node that has given way, and finds no seed",
-		advice: []string{`if that cluster is gone for good, stop the node and run "tenet node unblock --dir DIR rivals"`},
+		advice: []string{unblockAdvice},
 		on:     []service{onNames},
 		cause: func(w *world) {
 			meetRecoveredNode(w)
@@ -291,7 +219,7 @@ func meetRecoveredNode(w *world) {
 	w.refused(w.awaitFailure(3))
 }
 
-// keepStoppedCluster follows "Two clusters with one name" for nodes 2 and 3.
+// keepStoppedCluster follows "Another cluster" for nodes 2 and 3.
 func keepStoppedCluster(w *world) {
 	w.emptyDisk(1)
 	w.must(w.unblock(2, "rivals"))
@@ -303,36 +231,6 @@ func keepStoppedCluster(w *world) {
 func partitionAndHeal(w *world) {
 	w.isolate(1)
 	w.write(2)
-	w.pass(time.Minute)
-	w.rejoin(1)
-}
-
-// growFromFounder adds nodes 2 and 3 to a cluster of one.
-func growFromFounder(w *world) {
-	w.write(w.add())
-	w.write(w.add())
-	w.pass(time.Minute) // the members store whom they see only now and then
-}
-
-// wipeFounder lets node 1 found a second cluster behind a partition, and write to it.
-func wipeFounder(w *world) {
-	growFromFounder(w)
-	w.crash(1)
-	w.pass(10 * time.Second) // the members must have last seen it before its new disk existed
-	w.emptyDisk(1)
-	w.isolate(1)
-	w.start(1)
-	w.writes++
-	w.must(w.node(1).write(w.ctx(), w.writes)) // the members will never have it
-	w.rejoin(1)
-	w.refused(w.awaitFailure(1))
-}
-
-func partitionFounder(w *world) {
-	growFromFounder(w)
-	w.crash(1)
-	w.isolate(1)
-	w.start(1)
 	w.pass(time.Minute)
 	w.rejoin(1)
 }
@@ -357,6 +255,7 @@ func interruptFounding(w *world) *disktest.Disk {
 	w.acknowledged = nil
 	w.servers[3].disk.FailSync("IDENTITY*")
 	w.launch(1, 2, 3)
+	_, _ = replicated.Init(w.ctx(), w.address(1), replicated.ClientConfig{Network: w.network("operator")}) // node 3 never completes it
 	w.refused(w.awaitFailure(3))
 	w.remove(3, "IDENTITY*") // the start has written a part of it
 	w.node(1)
@@ -390,7 +289,7 @@ func leaveTwoNamedClusters(w *world) {
 	w.crash(1, 2, 3)
 	first, second := w.servers[1].disk, w.servers[2].disk
 	w.emptyDisk(1, 2, 3)
-	w.start(1, 2, 3)
+	w.create(1, 2, 3)
 	w.must(w.node(3).write(w.ctx(), 0))
 	w.crash(1, 2, 3)
 	w.servers[1].disk = first

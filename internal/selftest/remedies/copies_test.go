@@ -20,13 +20,13 @@ var _ = register(
 		follow: repairAndStart,
 	},
 	remedy{
-		name:   "an old copy that the leader reports",
+		name:   "a recent copy that only the leader reports",
 		advice: []string{`a node has lost acknowledged data: stop it, and see "An old copy of a data directory"`},
-		manual: []quote{{failures, "If the leader reports such a node, stop it and repair it."}},
+		manual: []quote{{failures, "Then stop it, and repair it."}},
 		on:     []service{onRaft},
 		cause: func(w *world) {
 			w.must(w.replica(1).Transfer(w.ctx(), 1))
-			rollBackDisk(w)
+			rollBackOneWrite(w)
 			w.start(2)
 		},
 		follow: func(w *world) {
@@ -38,8 +38,8 @@ var _ = register(
 	remedy{
 		name:   "an old copy that its peers reject",
 		advice: []string{"it runs on an old copy of its data directory, and lacks records that it had reported"},
-		manual: []quote{{failures, "Start it on its current directory, or replace it."}},
-		on:     []service{onStore, onPlacedStore, onCounter, onCounters, onCausal, onEventual, onRegister},
+		manual: []quote{{failures, "Start it on its current directory, repair it, or replace it."}},
+		on:     slices.Concat(bothLogs, stores, withoutRepair),
 		cause: func(w *world) {
 			rollBackDisk(w)
 			w.failToStart(2)
@@ -54,7 +54,7 @@ var _ = register(
 		on:     []service{onNames},
 		cause: func(w *world) {
 			w.must(w.replica(1).Transfer(w.ctx(), w.idOf(1)))
-			rollBackDisk(w)
+			rollBackOneWrite(w)
 			w.failToStart(2)
 		},
 		follow: func(w *world) {
@@ -137,7 +137,7 @@ var _ = register(
 			}
 			w.emptyDisk(w.founders...)
 			w.acknowledged = nil
-			w.start(w.founders...)
+			w.create(w.founders...)
 		},
 		harmless: func(w *world) {
 			w.crash(w.founders...)
@@ -273,4 +273,16 @@ func startUnseen(w *world) {
 	w.remove(1, "NODE-HISTORY*")
 	w.remove(3, "NODE-HISTORY*")
 	w.start(1, 2, 3)
+}
+
+// rollBackOneWrite is rollBackDisk for a write of which node 2 has not reported yet.
+func rollBackOneWrite(w *world) {
+	w.pass(10 * time.Second)
+	w.write(1)
+	w.rt.Sleep(100 * time.Millisecond)
+	old := w.copyDisk(2)
+	w.write(1)
+	w.rt.Sleep(100 * time.Millisecond)
+	w.crash(2)
+	w.servers[2].disk = old
 }

@@ -48,7 +48,7 @@ var _ = register(
 		cause: func(w *world) {
 			stranger := w.newServer()
 			w.servers[stranger].peers = w.peersOf(stranger)
-			w.start(stranger)
+			w.create(stranger)
 			w.must(w.node(stranger).write(w.ctx(), 0))
 			w.stop(stranger, 2)
 			w.servers[2].database = w.servers[stranger].database

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/creation"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -35,6 +37,17 @@ var _ = register(
 		},
 		on:       append([]service{onNames}, repairable...),
 		cause:    corruptLog,
+		follow:   repairAndStart,
+		harmless: losePower,
+	},
+	remedy{
+		name:   "a corrupt log whose loss cannot be accepted",
+		advice: []string{"the node has had peers, which may rely on its log"},
+		on:     bothLogs,
+		cause: func(w *world) {
+			corruptLog(w)
+			w.refused(w.unblock(2, "log"))
+		},
 		follow:   repairAndStart,
 		harmless: losePower,
 	},
@@ -84,8 +97,8 @@ var _ = register(
 	},
 	remedy{
 		name:   "a corrupt log of the only node",
-		advice: []string{"if it is the only member, restore a backup"},
-		manual: []quote{{failures, "If it does not start, restore a backup."}},
+		advice: []string{"if it is the only member, restore a backup", "%w. This node has no peer, so restore a backup"},
+		manual: []quote{{failures, "has no peer to repair it from. [Restore a backup](backup.md)."}},
 		on:     repairable,
 		nodes:  1,
 		cause: func(w *world) {
@@ -188,10 +201,13 @@ var _ = register(
 	remedy{
 		name:   "a lost disk that only the transport notices",
 		advice: []string{"A node that has lost its data has also lost its votes, so it must not rejoin"},
-		on:     []service{onRaft, onCounter},
+		on:     []service{onRaft},
 		cause: func(w *world) {
 			w.crash(2)
 			w.emptyDisk(2)
+			status, err := w.replica(1).Status()
+			w.must(err)
+			w.servers[2].edit = startAtOnce(status.ClusterID)
 			w.isolate(2) // so that its first survey finds no peer
 			w.start(2)
 			w.rejoin(2)
@@ -201,37 +217,30 @@ var _ = register(
 	},
 	remedy{
 		name:   "a lost disk",
-		advice: []string{"an empty data directory needs a new one. See %s"},
+		advice: []string{"If its disk is lost, %s."},
 		manual: []quote{
 			{failures, "Remove the node first, and then add one with a new node ID."},
-			{failures, "| an empty directory, under a used node ID |"},
+			{failures, "| an empty directory | it has no cluster |"},
 			{members, "After [a lost disk](failures.md#a-lost-disk), remove the old one first."},
 			{members, "To replace a node that is down, use [`add --replace`]"},
-			{"build/counter.md", "Instead, `Evict` it at another member."},
+			{"build/counter.md", "In both cases, `Evict` it at another member."},
 			{failures, "let the member join with a new ID, and remove the old ID from `Peers`"},
 		},
 		on:       slices.Concat(repairable, stores, withoutRepair, []service{onDetector}),
-		cause:    loseDisk,
+		cause:    waitOnNewDisk,
 		follow:   replaceNode,
 		harmless: losePower,
 	},
 	remedy{
-		name:   "a lost disk that only one peer has known",
-		advice: []string{twoClustersAdvice},
-		on:     []service{onDetector},
+		name:   "a lost disk of a service without an init",
+		advice: []string{"an empty data directory needs a new one. See %s"},
+		on:     []service{onRaft},
 		cause: func(w *world) {
-			crashBeforeMeeting(w, "n1")
-			w.emptyDisk(2)
-			w.failToStart(2)
+			w.servers[2].edit = startAtOnce("")
+			loseDisk(w)
 		},
-		follow: func(w *world) {
-			w.emptyDisk(2)
-			w.replace(2)
-		},
-		harmless: func(w *world) {
-			crashBeforeMeeting(w, "n1")
-			w.start(2)
-		},
+		follow:   replaceNode,
+		harmless: losePower,
 	},
 	remedy{
 		name:   "a lost disk, and a start with Join",
@@ -324,23 +333,28 @@ func replaceNode(w *world) {
 	w.replace(2)
 }
 
+// startAtOnce makes a node start as those of replicated/hashicorp do.
+func startAtOnce(clusterID string) func(*replicated.Config) {
+	return func(c *replicated.Config) {
+		c.SetCreation(private.Key{}, creation.Rule{Mode: creation.AtOnce, ClusterID: clusterID})
+	}
+}
+
+// waitOnNewDisk loses the disk of an initial member, which then waits until it is stopped.
+func waitOnNewDisk(w *world) {
+	w.crash(2)
+	w.emptyDisk(2)
+	w.servers[2].database = nil
+	w.start(2)
+	w.pass(10 * time.Second)
+	w.stop(2)
+}
+
 // loseDisk leaves node 2 stopped, after a start on an empty disk.
 func loseDisk(w *world) {
 	w.crash(2)
 	w.emptyDisk(2)
 	w.failToStart(2)
-}
-
-// crashBeforeMeeting begins the story again. Node 2 crashes before it has met a host.
-func crashBeforeMeeting(w *world, host string) {
-	w.stop(1, 2, 3)
-	w.emptyDisk(1, 2, 3)
-	w.net.Cut(host, "n2")
-	w.net.Cut("n2", host)
-	w.start(1, 3)
-	w.start(2)              // a node that joined later would learn its directory from the seed
-	w.pass(6 * time.Second) // until that host has heard of node 2, and keeps dialing it
-	w.crash(2)              // which also ends the partition
 }
 
 // losePower crashes node 2, which misses a write and then returns on its disk.
@@ -355,4 +369,16 @@ func stallDisk(w *world, d time.Duration) {
 	w.servers[2].disk.Stall("log/*")
 	w.write(1)
 	w.pass(d)
+}
+
+// crashBeforeMeeting begins the story again. Node 2 crashes before it has met a host.
+func crashBeforeMeeting(w *world, host string) {
+	w.stop(1, 2, 3)
+	w.emptyDisk(1, 2, 3)
+	w.net.Cut(host, "n2")
+	w.net.Cut("n2", host)
+	w.start(1, 3)
+	w.start(2)              // a node that joined later would learn its directory from the seed
+	w.pass(6 * time.Second) // until that host has heard of node 2, and keeps dialing it
+	w.crash(2)              // which also ends the partition
 }

@@ -83,7 +83,7 @@ func (r remedy) play(w *world, story func(*world)) {
 	if r.prepare != nil {
 		r.prepare(w)
 	}
-	w.start(w.founders...)
+	w.create(w.founders...)
 	if w.service.found != nil {
 		w.service.found(w)
 	}

@@ -62,7 +62,7 @@ var _ = register(
 func startAnew(w *world) {
 	w.stop(w.founders...)
 	w.emptyDisk(w.founders...)
-	w.start(w.founders...)
+	w.create(w.founders...)
 	if w.service.found != nil {
 		w.service.found(w)
 	}

@@ -114,16 +114,16 @@ var _ = register(
 	},
 	remedy{
 		name:   "a node that was left out of a restore",
-		advice: []string{"If this node was left out of a restore, move its data directory away"},
+		advice: []string{"have data, and were not created together with this node"},
 		on:     bothLogs,
 		cause: func(w *world) {
 			restoreAll(w)
 			w.emptyDisk(3)
 			w.start(1, 2)
-			w.failToStart(3)
+			w.start(3)
 		},
 		follow: func(w *world) {
-			w.emptyDisk(3)
+			w.stop(3)
 			w.must(replicated.Restore(w.config(3), bytes.NewReader(w.backup)))
 			w.start(3)
 		},
@@ -132,7 +132,7 @@ var _ = register(
 			restoreAll(w)
 			w.start(1, 2, 3)
 			w.write(1, 2, 3)
-			loseDisk(w)
+			waitOnNewDisk(w)
 			replaceNode(w)
 		},
 	},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/replicated"
@@ -130,7 +131,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "a first start with the wrong log",
-		manual: []quote{{"operate/cluster.md", "If its initial members, log or application were wrong, empty its data directory first."}},
+		manual: []quote{{"operate/cluster.md", "Correct the configuration, and restart that node."}},
 		on:     []service{onRaft},
 		cause: func(w *world) {
 			// The story begins again, with a new cluster.
@@ -138,16 +139,15 @@ var _ = register(
 			w.emptyDisk(1, 2, 3)
 			w.acknowledged = nil
 			w.servers[3].edit = func(c *replicated.Config) { c.Log = replicated.MultiPaxos }
-			w.start(1, 2)
-			w.launch(3)
-			w.write(1)
-			w.pass(time.Minute)
+			w.start(1, 2, 3)
+			_, err := replicated.Init(w.ctx(), w.address(1), replicated.ClientConfig{Network: w.network("operator")})
+			require.ErrorContains(w.t, err, "log multipaxos")
 		},
 		follow: func(w *world) {
 			w.stop(3)
 			w.servers[3].edit = nil
-			w.emptyDisk(3)
 			w.start(3)
+			w.init(1)
 		},
 	},
 	remedy{
@@ -174,19 +174,6 @@ var _ = register(
 			w.crash(2)
 			replaceNode(w)
 		},
-		harmless: losePower,
-	},
-	remedy{
-		name:   "a register that has lost its data",
-		advice: []string{"if the node has lost its data, replace it with a new node ID by calling Move on another node"},
-		on:     []service{onRegister},
-		cause: func(w *world) {
-			w.crash(2)
-			w.emptyDisk(2)
-			w.isolate(2) // otherwise its peers stop it first
-			w.start(2)
-		},
-		follow:   replaceNode,
 		harmless: losePower,
 	},
 	remedy{

@@ -87,24 +87,6 @@ var _ = register(
 		harmless: losePower,
 	},
 	remedy{
-		name:   "two clusters, and the wrong reason to unblock",
-		advice: []string{"the node was stopped for another cluster, but not as its wiped founder"},
-		on:     []service{onRaft},
-		cause: func(w *world) {
-			meetRecoveredNode(w)
-			w.refused(w.unblock(2, "wiped"))
-		},
-		follow: func(w *world) {
-			w.stop(1)
-			keepStoppedCluster(w)
-		},
-		harmless: func(w *world) {
-			w.stop(2)
-			w.refused(w.unblock(2, "wiped"))
-			w.start(2)
-		},
-	},
-	remedy{
 		name:    "a removed node that cannot hand over its writes",
 		advice:  []string{"to give up the writes that only this node has, empty its data directory"},
 		on:      []service{onNamedStore},
@@ -214,6 +196,7 @@ func mixTwoHistories(w *world) {
 	kept := slices.Clone(w.acknowledged) // the operator will choose that history
 	w.crash(1, 2, 3)
 
+	w.remove(1, "NODE-HISTORY*") // otherwise it would show the others to be old copies
 	w.servers[2].disk = second
 	w.servers[3].disk = third
 	w.start(2, 3)

@@ -68,7 +68,7 @@ func TestASeedRepeatsAStory(t *testing.T) {
 // network returns the network of a host. Like the types below, it hands the scheduler to
 // the code that uses it.
 func (w *world) network(host string) transport.Network {
-	return resolver{scheduledNetwork{w.net.Host(host), w.rt}, &w.dns}
+	return resolver{scheduledNetwork{w.net.Host(host), w.rt}, &w.dns, &w.isCreating}
 }
 
 type scheduledNetwork struct {

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -47,8 +48,13 @@ type world struct {
 
 	// spareDisk is a disk that a story has taken out of its machine.
 	spareDisk *disktest.Disk
+	// volumes are the disks that are not mounted.
+	volumes map[nodeID]*disktest.Disk
 	// splits, if set, replaces the shard boundaries of a store.
 	splits []string
+
+	// isCreating lets the nodes that start create their cluster without an init.
+	isCreating atomic.Bool
 
 	realFiles bool
 	dns       dns
@@ -198,6 +204,15 @@ func (w *world) start(ids ...nodeID) {
 	for _, id := range ids {
 		w.node(id)
 	}
+}
+
+// create starts empty nodes as a new cluster. They create it themselves, so that no story
+// needs the certificate of an administrator. The rows of empty_test.go run the init.
+func (w *world) create(ids ...nodeID) {
+	w.t.Helper()
+	w.isCreating.Store(true)
+	defer w.isCreating.Store(false)
+	w.start(ids...)
 }
 
 // node waits until a launched node has started, and returns it.
@@ -371,8 +386,11 @@ func (d *dns) setBlank(blank bool) {
 // resolver is a machine's network, with the world's name server.
 type resolver struct {
 	transport.Network
-	dns *dns
+	dns     *dns
+	isLocal *atomic.Bool
 }
+
+func (r resolver) IsLocal() bool { return r.isLocal.Load() }
 
 func (r resolver) Scheduler() *sched.Scheduler { return sched.Of(r.Network) }
 

@@ -38,7 +38,7 @@ func addresses(ids ...machine.NodeID) map[machine.NodeID]string {
 }
 
 func newCluster(t *testing.T, config group.Config) *cluster {
-	c := &cluster{t, config, transporttest.New(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*host.Host{}, map[machine.NodeID]*group.Store{}}
+	c := &cluster{t, config, transporttest.NewLocal(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*host.Host{}, map[machine.NodeID]*group.Store{}}
 	t.Cleanup(func() {
 		for _, h := range c.hosts {
 			_ = h.Close()

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 // Shutdown stops the node gracefully: it rejects new writes and waits for those
@@ -18,7 +19,8 @@ import (
 // [Store.HandOver].
 func (s *Store) Shutdown(ctx context.Context) error {
 	s.stopping.Store(true)
-	if len(*s.others.Load()) > 0 && s.group.Err() == nil {
+	hasCluster := s.host.Internal(private.Key{}).Waiting() == nil
+	if hasCluster && len(*s.others.Load()) > 0 && s.group.Err() == nil {
 		if err := s.awaitReceipt(ctx); err != nil {
 			s.logger.Warn("no peer has confirmed this node's last causal writes: restart the node to pass them on", "error", err)
 		}

@@ -152,6 +152,9 @@ func (s *Store) look(ctx context.Context, f func()) error {
 // await waits until the node shows all of a vector, and calls f while nothing
 // changes. The node keeps nothing for a caller that waits.
 func (s *Store) await(ctx context.Context, v clock.Vector, f func()) error {
+	if err := s.group.AwaitCluster(ctx); err != nil {
+		return outcome.NotApplied(err)
+	}
 	for {
 		select {
 		case <-s.group.Stopped():

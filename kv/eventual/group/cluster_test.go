@@ -38,7 +38,7 @@ func newCluster(t *testing.T, nodes int, c group.Config) *cluster {
 	if c.Partitions == 0 {
 		c.Partitions = 16
 	}
-	s := &cluster{t, c, nodes, transporttest.New(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*host.Host{}, map[machine.NodeID]*group.Store{}}
+	s := &cluster{t, c, nodes, transporttest.NewLocal(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*host.Host{}, map[machine.NodeID]*group.Store{}}
 	t.Cleanup(func() {
 		for _, h := range s.hosts {
 			_ = h.Close()

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -198,6 +199,9 @@ func (s *Store) cannotSendTo(id machine.NodeID) bool {
 // until the group stops.
 func (s *Store) run(every time.Duration) {
 	defer close(s.stopped)
+	if s.group.AwaitCluster(context.Background()) != nil {
+		return
+	}
 	ticker := s.rt.NewTicker(every)
 	defer ticker.Stop()
 	late := fmt.Errorf("%w within %v", ErrUnavailable, s.timeout)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -21,7 +22,7 @@ import (
 func (s *Store) Shutdown(ctx context.Context) error {
 	defer s.Close()
 	s.stopping.Store(true)
-	if s.config.WriteQuorum == 1 {
+	if s.config.WriteQuorum == 1 && !s.isEmpty() {
 		s.flush(ctx)
 	}
 	return s.runner.Shutdown(ctx)
@@ -32,7 +33,23 @@ func (s *Store) enter(ctx context.Context) (context.Context, error) {
 	if s.stopping.Load() {
 		return nil, outcome.NotApplied(host.ErrClosed)
 	}
+	if err := s.awaitCluster(ctx); err != nil {
+		return nil, outcome.NotApplied(err)
+	}
 	return s.runner.Enter(ctx)
+}
+
+// isEmpty reports whether the node still waits for its cluster.
+func (s *Store) isEmpty() bool { return s.host.Internal(private.Key{}).Waiting() != nil }
+
+// awaitCluster waits for the cluster of an empty node, but no longer than for a quorum.
+func (s *Store) awaitCluster(ctx context.Context) error {
+	if !s.isEmpty() {
+		return nil
+	}
+	ctx, cancel := s.rt.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	return s.group.AwaitCluster(ctx)
 }
 
 // Done returns a channel that is closed when the node has stopped.

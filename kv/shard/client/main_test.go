@@ -48,7 +48,7 @@ func run(t *testing.T, log replicated.Log, f func(ctx context.Context, t *testin
 func runWithTimeout(t *testing.T, log replicated.Log, timeout time.Duration, f func(ctx context.Context, t *testing.T, c *cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t, log: log, config: Config{Splits: []string{"h", "p"}, Timeout: timeout}, network: transporttest.New(1), peers: peersAt("7000", nodes...)}
+		c := &cluster{t: t, log: log, config: Config{Splits: []string{"h", "p"}, Timeout: timeout}, network: transporttest.NewLocal(1), peers: peersAt("7000", nodes...)}
 		for _, id := range nodes {
 			c.disks[id] = disktest.New(uint64(id))
 			for _, other := range nodes {

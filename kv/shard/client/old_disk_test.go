@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-func TestAnOldDiskCatchesUpIfTheOthersHaveAllWrites(t *testing.T) {
+func TestAnOldDiskCatchesUpAfterARepair(t *testing.T) {
 	run(t, replicated.Raft, func(ctx context.Context, t *testing.T, c *cluster) {
 		c.stop(3)
 		old, err := corrupt.Read(c.disks[3].Folder())
@@ -26,6 +26,7 @@ func TestAnOldDiskCatchesUpIfTheOthersHaveAllWrites(t *testing.T) {
 		}
 		c.disks[3] = disktest.New(3)
 		require.NoError(t, old.Write(c.disks[3].Folder()))
+		require.NoError(t, replicated.Repair(replicated.Config{Folder: c.disks[3].Folder(), Log: replicated.Raft}))
 		for _, id := range nodes {
 			c.start(id)
 		}

@@ -28,7 +28,7 @@ func runPlaced(t *testing.T, deadAfter time.Duration, f func(ctx context.Context
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		config := Config{Splits: []string{"m"}, Placement: Placement{ReplicationFactor: 3, ShardBytes: -1, DeadAfter: deadAfter}}
-		c := placed{cluster: &cluster{t: t, config: config, network: transporttest.New(1), peers: peersAt("7000", 1, 2, 3, 4, 5)}}
+		c := placed{cluster: &cluster{t: t, config: config, network: transporttest.NewLocal(1), peers: peersAt("7000", 1, 2, 3, 4, 5)}}
 		for id := range c.peers {
 			c.disks[id] = disktest.New(uint64(id))
 			c.start(id)

@@ -21,7 +21,7 @@ import (
 
 func TestARemoteReadAboveTheLimitFailsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		c := &cluster{t: t, network: network, peers: peersAt("7000", 1)}
 		c.disks[1] = disktest.New(1)
 		c.start(1)

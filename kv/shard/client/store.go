@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/pinning"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/syncmap"
@@ -106,12 +107,23 @@ func (s *Store) ready(ctx context.Context) error {
 	case <-sched.Wait(s.rt, ctx.Done()):
 	}
 	if err := s.closed(ctx.Err()); err != nil {
-		return notApplied(err)
+		return notApplied(s.explainWait(err))
 	}
 	if s.openErr != nil {
 		return notApplied(s.openErr)
 	}
 	return nil
+}
+
+// explainWait adds to the error of a call that this node has no cluster, if that is so.
+func (s *Store) explainWait(err error) error {
+	if s.node == nil {
+		return err
+	}
+	if why := s.node.server.Host().Internal(private.Key{}).Waiting(); why != nil {
+		return fmt.Errorf("%w: %w", err, why)
+	}
+	return err
 }
 
 // spawn runs f as a member of a group, unless the store is being closed.

@@ -23,17 +23,16 @@ func running(id machine.NodeID, version uint64) compare.Replica {
 
 func TestRequireChecksAllMembers(t *testing.T) {
 	for name, c := range map[string]struct {
-		own                  uint64
-		peer                 compare.Replica
-		witness, neverJoined bool
-		problem              string
+		own     uint64
+		peer    compare.Replica
+		witness bool
+		problem string
 	}{
-		"all are upgraded":       {own: 2, peer: running(2, 3)},
-		"the peer is behind":     {own: 2, peer: running(2, 1), problem: "node 2 runs version 1"},
-		"this node is behind":    {own: 1, peer: running(2, 2), problem: "node 1 runs version 1"},
-		"a witness needs none":   {peer: running(2, 2), witness: true},
-		"the peer is down":       {own: 2, peer: compare.Replica{ID: 2}, problem: "node 2 has announced no version"},
-		"the peer never started": {own: 2, peer: compare.Replica{ID: 2}, neverJoined: true},
+		"all are upgraded":     {own: 2, peer: running(2, 3)},
+		"the peer is behind":   {own: 2, peer: running(2, 1), problem: "node 2 runs version 1"},
+		"this node is behind":  {own: 1, peer: running(2, 2), problem: "node 1 runs version 1"},
+		"a witness needs none": {peer: running(2, 2), witness: true},
+		"the peer is down":     {own: 2, peer: compare.Replica{ID: 2}, problem: "node 2 has announced no version"},
 	} {
 		var proposed []string
 		checker := NewChecker(nil, Config{
@@ -42,10 +41,8 @@ func TestRequireChecksAllMembers(t *testing.T) {
 				Self:    running(1, c.own),
 				Peers:   []compare.Replica{c.peer},
 			},
-			CatchUp:     func(context.Context) error { return nil },
-			Witness:     func() bool { return c.witness },
-			Founders:    func() []machine.NodeID { return []machine.NodeID{1, 2} },
-			NeverJoined: func(context.Context, []machine.NodeID, []machine.NodeID) bool { return c.neverJoined },
+			CatchUp: func(context.Context) error { return nil },
+			Witness: func() bool { return c.witness },
 			Propose: func(_ context.Context, entry string) (rsm.Outcome, error) {
 				proposed = append(proposed, entry)
 				return rsm.Outcome{Kind: rsm.Applied}, nil

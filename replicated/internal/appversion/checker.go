@@ -65,12 +65,7 @@ type Config struct {
 	Propose func(ctx context.Context, entry string) (rsm.Outcome, error)
 	// Witness reports whether this node is one, and so runs no application.
 	Witness func() bool
-	// Founders returns the initial members.
-	Founders func() []machine.NodeID
-	// NeverJoined reports whether all others confirm that none of the absent founders
-	// has ever taken part.
-	NeverJoined func(ctx context.Context, absent, others []machine.NodeID) bool
-	Stopped     <-chan struct{}
+	Stopped <-chan struct{}
 }
 
 // Checker checks the versions of the members. It is safe for concurrent use.
@@ -92,7 +87,7 @@ func (c *Checker) Observe(version uint64) { Raise(&c.required, version) }
 // Require returns nil once a committed entry requires at least this version. The
 // error wraps an [Error] if a member is not known to run the version.
 func (c *Checker) Require(ctx context.Context, version uint64) error {
-	return c.require(ctx, version, c.absentFounders)
+	return c.require(ctx, version, func(context.Context) []machine.NodeID { return nil })
 }
 
 // exemption returns the members that need not have announced a version.
@@ -165,34 +160,6 @@ func obstacles(s compare.Survey, version uint64, witness bool, exempt []machine.
 		}
 	}
 	return reasons
-}
-
-// absentFounders returns the founders that have announced no version, if all other
-// voters and witnesses confirm that these have never taken part. Otherwise it
-// returns nil: a member that is only down may have an older version.
-//
-// A founder that has never started cannot announce a version. It has no data and
-// nobody relies on it, so it is treated like a member that is added after the
-// check: if its version is too low, it stops at the entry with the requirement.
-func (c *Checker) absentFounders(ctx context.Context) []machine.NodeID {
-	founders := c.config.Founders()
-	s := c.config.Replicas.Survey()
-	var absent, others []machine.NodeID
-	for _, m := range slices.Concat(s.Members.Members, s.Members.Outgoing) {
-		switch {
-		case slices.Contains(founders, m.ID) && unannounced(s, m.ID):
-			absent = append(absent, m.ID)
-		case m.ID != s.Self.ID && m.Kind != replog.Learner:
-			others = append(others, m.ID)
-		}
-	}
-	if len(absent) == 0 {
-		return nil
-	}
-	if !c.config.NeverJoined(ctx, absent, others) {
-		return nil
-	}
-	return absent
 }
 
 func unannounced(s compare.Survey, id machine.NodeID) bool {

@@ -2,21 +2,16 @@ package finder
 
 import (
 	"context"
-	"maps"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/pinning"
 	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
-	"github.com/tenet-go/tenet/replicated/internal/message"
 )
 
-// This file has the rules by which a client notices that another cluster has
-// taken the place of its own. A restored cluster has another origin, which is
-// in every hello. A cluster that was founded again on empty disks has the same
-// origin, but other data directories. Package pinning decides whether the client
-// follows that one.
+// This file has the rules by which a client reports that another cluster has taken
+// the place of its own. Package pinning refuses the nodes of that cluster.
 
-// restoredTimeout is how long a client that has met a restored cluster keeps
+// restoredTimeout is how long a client that has met another cluster keeps
 // looking for its own.
 const restoredTimeout = 10 * time.Second
 
@@ -26,7 +21,7 @@ var ErrReplaced error = replacedError{}
 type replacedError struct{}
 
 func (replacedError) Error() string {
-	return "the cluster was restored, recovered or founded again after this client connected: call Dial again"
+	return "the cluster was restored, recovered or created again after this client connected: call Dial again"
 }
 
 func (replacedError) Unwrap() error { return lifecycle.ErrClosed }
@@ -36,7 +31,7 @@ func (replacedError) Unwrap() error { return lifecycle.ErrClosed }
 type maybeReplacedError struct{}
 
 func (maybeReplacedError) Error() string {
-	return "only nodes of a restored or recovered cluster respond: " +
+	return "only nodes of another cluster respond: " +
 		"if that has replaced this client's cluster, call Dial again"
 }
 
@@ -48,14 +43,13 @@ var errOtherOrigin = pinning.ErrOtherOrigin
 
 // knownCluster is what a client knows about the cluster that it calls.
 type knownCluster struct {
-	founders message.Founders
-	ctx      context.Context
-	end      context.CancelCauseFunc
+	ctx context.Context
+	end context.CancelCauseFunc
 }
 
 func newKnownCluster(client context.Context) knownCluster {
 	ctx, end := context.WithCancelCause(client)
-	return knownCluster{founders: message.Founders{}, ctx: ctx, end: end}
+	return knownCluster{ctx: ctx, end: end}
 }
 
 // SameCluster returns a context that ends with the client, or with the cause
@@ -72,48 +66,11 @@ func (f *Finder) forgetCluster() {
 	f.cluster = newKnownCluster(f.ctx)
 }
 
-// noticeMove forgets the cluster if a dial has followed another one.
-func (f *Finder) noticeMove() {
-	if f.config.Moves == nil {
-		return
-	}
-	moves := f.config.Moves()
+// noteReplaced records that the client's cluster responds nowhere, and another has its place.
+func (f *Finder) noteReplaced() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if moves > f.moves {
-		f.moves = moves
-		f.book.version = 0 // the new cluster counts its memberships from the start
-		f.forgetCluster()
-	}
-}
-
-// learnFounders compares the founders that a node reports with the known ones. Package
-// pinning learns only from a dial. If the client's last dial was before the founders had
-// met, only these reports show that the cluster was founded again.
-func (f *Finder) learnFounders(reported message.Founders) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if differentClusters(f.cluster.founders, reported) {
-		f.forgetCluster()
-	}
-	maps.Copy(f.cluster.founders, reported)
-}
-
-// differentClusters reports whether some founder has another data directory in the
-// two lists, and none has the same.
-func differentClusters(a, b message.Founders) bool {
-	differs := false
-	for id, directory := range a {
-		other, listed := b[id]
-		if !listed {
-			continue // a node that only one list has is no evidence
-		}
-		if other == directory {
-			return false
-		}
-		differs = true
-	}
-	return differs
+	f.forgetCluster()
 }
 
 // checkOrigin returns errOtherOrigin unless a node's data have the origin of the
@@ -131,7 +88,7 @@ func (f *Finder) checkOrigin(origin string) error {
 	return nil
 }
 
-// foundRestored records that a search has met a node of another origin. It returns
+// foundRestored records that a search has met a node of another cluster. It returns
 // an error that matches ErrReplaced if the search should end.
 func (f *Finder) foundRestored(allRefuse bool) error {
 	f.mu.Lock()

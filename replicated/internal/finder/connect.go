@@ -143,6 +143,14 @@ func (f *Finder) reasonToStop(dialErr error, allRefuse bool) error {
 	if errors.Is(dialErr, errOtherOrigin) {
 		return f.foundRestored(allRefuse)
 	}
+	if errors.Is(dialErr, pinning.ErrStranger) {
+		// The only address may be that of a load balancer with a stray backend. So the
+		// client keeps looking for some time, even if all have refused it.
+		if !allRefuse {
+			return nil
+		}
+		return f.foundRestored(false)
+	}
 	if allRefuse {
 		return dialErr
 	}
@@ -154,6 +162,7 @@ func (f *Finder) reasonToStop(dialErr error, allRefuse bool) error {
 func isPermanent(err error) bool {
 	return errors.Is(err, transport.OtherCluster) ||
 		errors.Is(err, errOtherOrigin) ||
+		errors.Is(err, pinning.ErrStranger) ||
 		errors.Is(err, transport.WrongRole) ||
 		errors.Is(err, transport.NoCommonVersion)
 }
@@ -180,10 +189,12 @@ func (f *Finder) Connect(ctx context.Context, address string) (*link.Link, error
 	defer f.rt.OnDone(f.ctx, cancel)()
 	// A slow lookup goes on while the client tries other nodes.
 	conn, version, err := f.config.Dial(lookup.Keep(ctx, f.ctx), address)
+	if errors.Is(err, pinning.ErrReplaced) {
+		f.noteReplaced() // also an idle client must learn of it
+	}
 	if err != nil {
 		return nil, err
 	}
-	f.noticeMove()
 	l := link.New(f.rt, conn, link.Config{Address: address, Version: version, NextID: f.nextID, Resumed: f.raiseDoubt})
 
 	deadline := f.rt.Now().Add(message.MaxSilence)
@@ -274,7 +285,7 @@ func (f *Finder) receive(l *link.Link) {
 		case message.Hello:
 			f.handleHello(l, m)
 		case message.Founders:
-			f.learnFounders(m)
+			// Release 7 sends this.
 		case message.Notification:
 			l.Notify(m)
 		default:

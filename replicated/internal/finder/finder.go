@@ -25,9 +25,7 @@ type Config struct {
 	// of the transport's handshake.
 	Dial  func(ctx context.Context, address string) (_ net.Conn, version uint16, _ error)
 	Group uint64 // for error messages
-	// Moves is pinning.Guard.Moves, and Members is pinning.Guard.SetMembers. Both may
-	// be nil.
-	Moves   func() int
+	// Members is pinning.Guard.SetMembers, or nil.
 	Members func(addresses []string)
 	// Lazy means that an idle client pauses the heartbeats, and does not redial.
 	Lazy bool
@@ -62,7 +60,6 @@ type Finder struct {
 	closed  bool
 	origin  *string
 	cluster knownCluster
-	moves   int // the last result of config.Moves
 	// restoredAt is when a search for a node first met a restored cluster. It is
 	// zero again once a node of the client's cluster responds.
 	restoredAt time.Time

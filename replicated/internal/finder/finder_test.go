@@ -45,13 +45,6 @@ func TestAddressBook(t *testing.T) {
 	}
 }
 
-func TestDifferentClusters(t *testing.T) {
-	known := message.Founders{1: "a", 2: "b"}
-	require.True(t, differentClusters(known, message.Founders{1: "x", 3: "c"}))
-	require.False(t, differentClusters(known, message.Founders{1: "x", 2: "b"}), "one disk was replaced")
-	require.False(t, differentClusters(known, message.Founders{3: "c"}))
-}
-
 func TestConnected(t *testing.T) {
 	type nodes = map[string]message.Hello
 	restored := message.Hello{Origin: "backup"}

@@ -4,7 +4,6 @@ package heartbeat
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync/atomic"
 
@@ -34,8 +33,6 @@ type Config struct {
 	Stalled func() bool
 	// DiskStalled reports whether the disk does, which no query is to blame for.
 	DiskStalled func() bool
-	// Founders returns the initial members that the node knows.
-	Founders func() message.Founders
 	// RunLength, unless it is nil, is as in session.Config.
 	RunLength func() int
 }
@@ -54,7 +51,6 @@ type client struct {
 	conn      *frame.Conn
 	hello     message.Hello
 	members   replog.Membership // of hello
-	founders  message.Founders
 	queries   *Queries
 	running   message.Running
 	runLength message.RunLength
@@ -116,10 +112,6 @@ func (s *Sender) update(ctx context.Context, c *client, v *view.View, due bool) 
 			return false
 		}
 	}
-	// A node without a leader may be on an empty disk that its peers will reject.
-	if leader != "" && (due || c.founders == nil) {
-		s.sendFounders(ctx, c)
-	}
 	s.sendRunLength(ctx, c)
 	return true
 }
@@ -168,15 +160,6 @@ func (s *Sender) sendRunLength(ctx context.Context, c *client) {
 		c.runLength = length
 		c.conn.Post(ctx, length)
 	}
-}
-
-func (s *Sender) sendFounders(ctx context.Context, c *client) {
-	known := s.config.Founders()
-	if maps.Equal(known, c.founders) {
-		return
-	}
-	c.founders = known
-	c.conn.Post(ctx, known)
 }
 
 // forClients returns at most replog.MostMembers members. That is enough to find the

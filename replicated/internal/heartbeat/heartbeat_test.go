@@ -32,11 +32,9 @@ func TestWhatAClientIsSent(t *testing.T) {
 		n := fake.NewNode()
 		n.Elect(2, 1)
 		var stalled, diskStalled, paused atomic.Bool
-		founders := message.Founders{1: "directory"}
 		s := New(nil, Config{
 			Views: n.Views, Peers: fake.Host{},
 			Stalled: stalled.Load, DiskStalled: diskStalled.Load,
-			Founders: func() message.Founders { return founders },
 		})
 		near, far := net.Pipe()
 		queries := NewQueries()
@@ -52,7 +50,6 @@ func TestWhatAClientIsSent(t *testing.T) {
 			synctest.Wait()
 		}
 		expect(0, message.Hello{Leader: "host2:1"})
-		expect(0, founders)
 
 		n.Elect(3, 2)
 		expect(0, message.Hello{Leader: "host3:1"})

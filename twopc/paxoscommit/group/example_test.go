@@ -78,7 +78,7 @@ func transfer(ctx context.Context, node *group.Node, from, to machine.NodeID, am
 // Three nodes have an account each. Disks and network are simulated here: with
 // Dir instead of Folder and Network, the same code runs on real ones.
 func Example() {
-	network := transporttest.New(1)
+	network := transporttest.NewLocal(1)
 	peers := map[machine.NodeID]string{1: "node1:7000", 2: "node2:7000", 3: "node3:7000"}
 	nodes, accounts := map[machine.NodeID]*group.Node{}, map[machine.NodeID]*account{}
 	for id := range peers {

@@ -89,7 +89,7 @@ func name(id machine.NodeID) string { return fmt.Sprint("node", id) }
 
 func run(t *testing.T, dynamic bool, test func(c *cluster)) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t, transporttest.New(1), dynamic, map[machine.NodeID]*member{}}
+		c := &cluster{t, transporttest.NewLocal(1), dynamic, map[machine.NodeID]*member{}}
 		for _, id := range slices.Sorted(maps.Keys(peers)) {
 			c.at[id] = &member{disk: disktest.New(uint64(id))}
 			c.start(id)

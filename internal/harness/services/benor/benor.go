@@ -26,7 +26,7 @@ var Description = &service.Description{
 
 // System is Ben-Or's protocol in the simulator.
 var System = &sim.System{
-	Name: Description.Name, Description: Description, Faults: []string{"corruption"}, Coarse: []string{"overload"},
+	Name: Description.Name, Description: Description, Faults: []string{"corruption", "unmounted"}, Coarse: []string{"overload"},
 	New: func(w *sim.World) sim.Service {
 		s := hosted.Service(w.Describe(Description))
 		s.Watch = steps.Watch(w, func(n *steps.Node) steps.Rules { return newRules(n, w.Int("nodes")) })

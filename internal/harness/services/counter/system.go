@@ -15,7 +15,7 @@ import (
 )
 
 // System is the counter in the simulator.
-var System = &sim.System{Name: Description.Name, Description: Description, Faults: []string{"corruption", "retire"}, New: simulate}
+var System = &sim.System{Name: Description.Name, Description: Description, Faults: []string{"corruption", "unmounted", "retire"}, New: simulate}
 
 // simulation is a run under planned faults.
 type simulation struct {

@@ -72,7 +72,7 @@ var System = &sim.System{
 		if w.Bool("pauses") {
 			w.Go(func() { pauseMembers(w) })
 		}
-		planned := hosted.Service(s)
+		planned := hosted.WithoutInit(s)
 		planned.Watch = steps.Watch(w, func(n *steps.Node) steps.Rules { return newRules(w.Settings, n) })
 		return planned
 	},

@@ -40,7 +40,7 @@ var Description = &service.Description{
 var System = &sim.System{
 	Name: Description.Name, Description: Description,
 	New: func(w *sim.World) sim.Service {
-		s := hosted.Service(w.Describe(Description))
+		s := hosted.WithoutInit(w.Describe(Description))
 		s.Faults = nil // there is no disk to corrupt
 		return s
 	},

@@ -15,7 +15,7 @@ import (
 var System = &sim.System{
 	Name: Description.Name, Description: Description,
 	Settings: []sim.Setting{service.Choice("wrong-first-start", "off off off on")},
-	Faults:   []string{"corruption", "wrong-setting", "manager-error"},
+	Faults:   []string{"corruption", "unmounted", "wrong-setting", "manager-error"},
 	New:      newSimulation,
 }
 

@@ -15,7 +15,7 @@ import (
 // System is the register in the simulator. The fault "move" takes the steady register
 // to some of the nodes, and back.
 var System = &sim.System{
-	Name: Description.Name, Description: Description, Faults: []string{"corruption", "move"},
+	Name: Description.Name, Description: Description, Faults: []string{"corruption", "unmounted", "move"},
 	New: func(w *sim.World) sim.Service {
 		s := w.Describe(Description)
 		planned := hosted.Service(s)

@@ -16,7 +16,7 @@ import (
 // ShardSystem is package kv/shard/client in the simulator.
 var ShardSystem = &sim.System{
 	Name: ShardDescription.Name, Description: ShardDescription, Marks: cluster.Marks("shard"), Coarse: longScenarios,
-	Settings: plannedSettings, Faults: []string{"transfer", "corruption", "wrong-setting"},
+	Settings: plannedSettings, Faults: []string{"transfer", "corruption", "unmounted", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {
 		described, work := variant{}.simulate(w, *ShardDescription, ShardDescription.Start)
 		return checking(w, cluster.Of(described, cluster.Application{Groups: w.Int("shards")}), work)
@@ -29,7 +29,7 @@ var ClusterSystem = &sim.System{
 	Name: ClusterDescription.Name, Description: ClusterDescription, Marks: cluster.Marks("shard"), Coarse: longScenarios,
 	Favored:  []string{"restore", "restore", "restore", "operators"},
 	Settings: append(slices.Clone(plannedSettings), reshuffle, sim.Choice("sloppy", "off off on")),
-	Faults:   []string{"transfer", "members", "wrong-setting"},
+	Faults:   []string{"transfer", "members", "unmounted", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {
 		v := variant{mixed: true, sloppy: w.Bool("sloppy")}
 		described, work := v.simulate(w, *ClusterDescription, v.start)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/shard"
@@ -31,6 +32,9 @@ func tapped(p *service.Process) transport.Network {
 }
 
 func (t *tap) Scheduler() *sched.Scheduler { return t.p.Scheduler }
+
+// IsLocal is for package creation.
+func (t *tap) IsLocal() bool { return creation.IsSimulatedLoopback(t.Network) }
 
 // The events of a tap.
 type (

@@ -15,7 +15,7 @@ import (
 
 // CausalSystem is the causal store in the simulator.
 var CausalSystem = &sim.System{
-	Name: CausalDescription.Name, Description: CausalDescription, Faults: []string{"corruption"}, Marks: []string{"causal"},
+	Name: CausalDescription.Name, Description: CausalDescription, Faults: []string{"corruption", "unmounted"}, Marks: []string{"causal"},
 	Settings: []service.Setting{bulkSetting}, New: simulateCausal,
 }
 

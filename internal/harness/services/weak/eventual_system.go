@@ -20,7 +20,7 @@ import (
 
 // EventualSystem is the eventual store in the simulator.
 var EventualSystem = &sim.System{
-	Name: EventualDescription.Name, Description: EventualDescription, Faults: []string{"corruption", "members"}, Marks: []string{"eventual"},
+	Name: EventualDescription.Name, Description: EventualDescription, Faults: []string{"corruption", "unmounted", "members"}, Marks: []string{"eventual"},
 	Settings: []service.Setting{bulkSetting, service.Choice("resizing", "off off on")}, // the ring changes throughout the run
 	New:      simulateEventual,
 }

@@ -144,6 +144,10 @@ func (n *node) serve(config host.Config) error {
 	if err := n.startGroups(); err != nil {
 		return err
 	}
+	if n.host.AwaitCluster(n.Stopping) != nil {
+		return n.host.Err()
+	}
+	n.stored.hasCluster = true
 	server := rpc.ServeLimited(n.host, "echo", n.handle, servingLimit)
 	n.client = rpc.NewClient(rpc.Config{Kind: "echo", Network: config.Network})
 	n.ready = true

@@ -154,6 +154,9 @@ type network struct {
 
 func (w network) Scheduler() *sched.Scheduler { return w.n.Scheduler }
 
+// IsLocal lets the nodes create their cluster themselves.
+func (network) IsLocal() bool { return true }
+
 func (w network) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return w.n.wrap(w.Network.Dial(ctx, address))
 }

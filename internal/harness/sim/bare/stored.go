@@ -18,7 +18,9 @@ import (
 // stored is the model of a data directory: what the host has acknowledged, and what
 // it may have stored besides.
 type stored struct {
-	groups map[uint64]*storedGroup
+	// hasCluster means that the node is no longer empty.
+	hasCluster bool
+	groups     map[uint64]*storedGroup
 	// nextGroup is the ID for CreateGroup.
 	nextGroup uint64
 	// met has the peers whose messages have arrived.
@@ -70,7 +72,7 @@ func (g *storedGroup) check(s *storage) error {
 
 // inspect checks what a power loss at this moment would leave, on a copy of the disk.
 func (n *node) inspect() {
-	if n.Killed() {
+	if n.Killed() || !n.stored.hasCluster {
 		return
 	}
 	c, want := n.c, n.stored.clone()

@@ -36,7 +36,7 @@ var Settings = append(slices.Clone(service.LogSettings),
 )
 
 // Faults are the keys of the faults in Cluster.Service. One that is repeated is more likely.
-var Faults = []string{"transfer", "members", "members", "members", "corruption", "restore", "recover", "wrong-setting", "wrong-node", "half-requests"}
+var Faults = []string{"transfer", "members", "members", "members", "corruption", "restore", "recover", "wrong-setting", "wrong-node", "half-requests", "unmounted"}
 
 // Marks returns the prefixes of the marks of a cluster, with those of its application.
 func Marks(own ...string) []string { return append(own, "replicated", "operator") }
@@ -141,6 +141,7 @@ func Of(s *sim.Described, app Application) *Cluster {
 	c.watchBounds()
 	w.Go(c.keepBusy)
 	c.found(w.Machines)
+	w.CreateCluster()
 	c.spoilFirstStart(w.Machines[w.Rand().IntN(len(w.Machines))])
 	return c
 }
@@ -195,7 +196,7 @@ func (c *Cluster) Service() sim.Service {
 		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
 			"transfer": c.transfer, "members": c.Alone(c.changeMembers), "corruption": c.Alone(c.corrupt),
 			"restore": c.Alone(c.restore), "recover": c.Alone(c.recoverNode), "half-requests": c.sendHalfRequests,
-			"wrong-setting": c.Alone(c.misconfigure), "wrong-node": c.Alone(c.runWrongNode),
+			"wrong-setting": c.Alone(c.misconfigure), "wrong-node": c.Alone(c.runWrongNode), "unmounted": c.Alone(c.unmount),
 		},
 	})
 }

@@ -142,6 +142,17 @@ func (c *Cluster) runWrongNode(f sim.Fault, m *sim.Machine) bool {
 	return true
 }
 
+// unmount restarts initial members without their volumes. A node with Join would join again.
+func (c *Cluster) unmount(f sim.Fault, _ *sim.Machine) bool {
+	var initial []*sim.Machine
+	for _, m := range c.members {
+		if !c.starts[m.ID].join {
+			initial = append(initial, c.w.Machines[m.ID-1])
+		}
+	}
+	return c.w.Unmount(f, initial)
+}
+
 func (c *Cluster) allConnectedTo(m *sim.Machine) bool {
 	return !slices.ContainsFunc(c.members, func(other replicated.Member) bool {
 		return other.ID != m.ID && c.At(other.ID, func(_ context.Context, n *Node) error {

@@ -14,21 +14,36 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
+// Faults are those of Service.
+var Faults = []string{"corruption", "unmounted"}
+
 // System returns the system of a service that adds no fault of its own.
 func System(d *service.Description) *sim.System {
 	return &sim.System{
-		Name: d.Name, Description: d, Faults: []string{"corruption"},
+		Name: d.Name, Description: d, Faults: Faults,
 		New: func(w *sim.World) sim.Service { return Service(w.Describe(d)) },
 	}
 }
 
-// Service returns a service with the fault "corruption", to which a system may add.
+// Service returns a service with the Faults, to which a system may add.
 func Service(s *sim.Described) sim.Service {
+	s.World.CreateCluster()
+	return WithoutInit(s)
+}
+
+// WithoutInit is Service for one that has no init. It must not get the fault "unmounted".
+func WithoutInit(s *sim.Described) sim.Service {
+	w := s.World
+	// Both replace disks, so only one may be in progress.
+	changeDisks := Alone(func(f sim.Fault, m *sim.Machine) bool {
+		if f.Kind == "unmounted" {
+			return w.Unmount(f, w.Machines[:w.Int("nodes")])
+		}
+		return corruptNode(w, f, m)
+	})
 	return sim.Service{
 		Node: func(p *sim.Process) error { return run(s, p) }, Check: s.Workload.Check, Finish: s.Workload.Finish,
-		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
-			"corruption": Alone(func(f sim.Fault, m *sim.Machine) bool { return corruptNode(s.World, f, m) }),
-		},
+		Faults: map[string]func(sim.Fault, *sim.Machine) bool{"corruption": changeDisks, "unmounted": changeDisks},
 	}
 }
 

@@ -110,11 +110,10 @@ func (c *counter) begin(command int) {
 	f := c.log.f
 	c.history = command
 	c.position = 0
-	if c.log.histories[command] == nil && len(c.log.histories) > f.excused {
+	if c.log.histories[command] == nil && len(c.log.histories) > 0 && !f.unprotected {
 		f.w.Failf(oneCluster, "command %d is the first of a cluster, but other commands have been applied", command)
 	}
-	neverRestored := f.foundedOnSilence && c.count == 0
-	if f.restored != nil && c.count < f.restored.count && !f.unprotected && !neverRestored {
+	if f.restored != nil && c.count < f.restored.count && !f.unprotected {
 		f.w.Failf(nothingIsLost, "a restored cluster has %d commands, but %d were acknowledged before the backup", c.count, f.restored.count)
 	}
 }

@@ -16,15 +16,13 @@ import (
 const (
 	// callTimeout limits a call of the supervisor at a node.
 	callTimeout = 5 * time.Second
-	// restoreTime is the most that one restore takes.
-	restoreTime = 100 * time.Millisecond
 )
 
 // wipe restarts a node on an empty volume. At a new address, its former peers
 // cannot find it by themselves.
 func (f *fleet) wipe(fault sim.Fault, m *sim.Machine) bool {
 	p, r := f.podOn(m), fault.Rand()
-	if r.IntN(3) == 0 { // only a founder can start another cluster
+	if r.IntN(3) == 0 { // a founder must not start another cluster
 		p = f.pods[r.IntN(len(f.founders))]
 	}
 	if !p.stays() {
@@ -72,7 +70,7 @@ func (f *fleet) rollBack(fault sim.Fault, m *sim.Machine) bool {
 	// An old copy may lose data that depend on its votes. None do once the others
 	// have committed a write without it.
 	other := f.find(func(other *pod) bool { return other != p && other.running() })
-	if other == nil || f.excused > 0 || f.w.Call(other.process, callTimeout, other.node.work) != nil {
+	if other == nil || f.w.Call(other.process, callTimeout, other.node.work) != nil {
 		return false
 	}
 	if p.disk != original || p.machine != m {
@@ -133,16 +131,13 @@ func (f *fleet) startOver(b *backup, r *rand.Rand) {
 		p.mount(volumes[i])
 	}
 	f.setFounders(len(f.founders))
-	f.joinOnly = false
+	f.start(f.pods[:founders]) // a new cluster needs all of them
 	f.era = newEra(len(peers), b)
 	f.log.forget()
 }
 
 // restoreOn restores a backup outside the cluster, where no fault hits the disk.
 func (f *fleet) restoreOn(v volume, b *backup, id machine.NodeID, peers replicated.Peers) {
-	if f.w.Rand().IntN(2) == 0 { // or else the clusters have the same age
-		f.w.Sleep(f.w.Jitter(restoreTime))
-	}
 	tool := f.w.Outside("supervisor")
 	defer tool.Kill()
 	c := f.w.LogConfig()

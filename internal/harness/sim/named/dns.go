@@ -19,8 +19,7 @@ const (
 	timesOut
 	// stale returns the addresses from the beginning of the outage.
 	stale
-	// denies reports that the name does not exist. The product tolerates that only
-	// with JoinOnly, so the lookups of other nodes fail instead.
+	// denies reports that the name does not exist.
 	denies
 	symptoms
 )
@@ -59,27 +58,11 @@ func (f *fleet) hosts() (hosts []string) {
 	return hosts
 }
 
-// network is that of one process. It adds the DNS, and records what the node can
-// know of the others when it starts.
+// network is that of one process. It adds the DNS.
 type network struct {
 	transport.Network
-	f        *fleet
-	pod      *pod
-	joinOnly bool
-	// answered means that a lookup has had an answer, or a dial has succeeded.
-	answered bool
-	// reached has the nodes with data to which the last connection has not failed.
-	reached map[*pod]bool
-	// dialed has the nodes that it has tried to reach, and missed those of them that a
-	// node with Peers had not reached at the end of its first survey.
-	dialed, missed map[*pod]bool
-}
-
-func (f *fleet) newNetwork(p *sim.Process, own *pod) *network {
-	return &network{
-		Network: p.Network, f: f, pod: own, joinOnly: f.joinOnly,
-		reached: map[*pod]bool{}, dialed: map[*pod]bool{}, missed: map[*pod]bool{},
-	}
+	f   *fleet
+	pod *pod
 }
 
 func (n *network) Scheduler() *sched.Scheduler { return sched.Of(n.Network) }
@@ -87,74 +70,18 @@ func (n *network) Scheduler() *sched.Scheduler { return sched.Of(n.Network) }
 func (n *network) LookupHost(ctx context.Context, name string) ([]string, error) {
 	i := slices.IndexFunc(n.f.outages, func(o *outage) bool { return o.pod == nil || o.pod == n.pod })
 	if i < 0 {
-		n.answered = true
 		return n.f.hosts(), nil
 	}
 	o := n.f.outages[i]
 	o.hit = true
 	switch {
 	case o.symptom == stale:
-		n.answered = true
 		return slices.Clone(o.cached), nil
 	case o.symptom == timesOut:
 		<-sched.Wait(n.Scheduler(), ctx.Done())
 		return nil, &net.DNSError{Name: name, Err: "i/o timeout", IsTimeout: true}
-	case o.symptom == denies && n.joinOnly:
+	case o.symptom == denies:
 		return nil, &net.DNSError{Name: name, Err: "no such host", IsNotFound: true}
 	}
 	return nil, &net.DNSError{Name: name, Err: "server misbehaving", IsTemporary: true}
-}
-
-// Listen marks the moment at which a node with Peers has decided to found a cluster.
-// A named node also listens before it decides.
-func (n *network) Listen(address string) (net.Listener, error) {
-	if n.f.numbered {
-		for other := range n.dialed {
-			n.missed[other] = !n.reached[other]
-		}
-	}
-	return n.Network.Listen(address)
-}
-
-func (n *network) Dial(ctx context.Context, address string) (net.Conn, error) {
-	other := n.f.podAt(address)
-	n.dialed[other] = true
-	delete(n.reached, other)
-	c, err := n.Network.Dial(ctx, address)
-	if err != nil {
-		return nil, err
-	}
-	n.answered = true
-	if other == nil || other == n.pod || !other.hasData() {
-		return c, nil
-	}
-	// It has returned too late to prevent the founding. One cluster must stop instead.
-	if n.missed[other] {
-		return c, nil
-	}
-	n.reached[other] = true
-	return &watchedConn{c.(simulatedConn), func() { delete(n.reached, other) }}, nil
-}
-
-// simulatedConn is a connection of package sim.
-type simulatedConn interface {
-	net.Conn
-	Scheduler() *sched.Scheduler
-	CloseWrite() error
-}
-
-// watchedConn calls failed after each error.
-type watchedConn struct {
-	simulatedConn
-	failed func()
-}
-
-func (c *watchedConn) Read(b []byte) (int, error)  { return c.watch(c.simulatedConn.Read(b)) }
-func (c *watchedConn) Write(b []byte) (int, error) { return c.watch(c.simulatedConn.Write(b)) }
-
-func (c *watchedConn) watch(n int, err error) (int, error) {
-	if err != nil {
-		c.failed()
-	}
-	return n, err
 }

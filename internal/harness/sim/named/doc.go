@@ -1,6 +1,6 @@
 // Package named simulates named nodes under a supervisor such as Kubernetes, for
 // Tenet's own tests. The supervisor only starts and stops nodes, and changes their
-// disks and configuration. No operator changes the membership.
+// disks and configuration. An operator creates the cluster, but none changes the membership.
 //
 // With TENET_FULL=1, a test runs the system named with each of its four services;
 // "--system all" and tenet verify run neither it nor the system neighbors.
@@ -9,8 +9,6 @@
 //
 //   - service: replicated, lock, kv-cluster or placement.
 //   - nodes: the number of founders.
-//   - join-only=on: nodes that start after the cluster has settled have
-//     JoinOnly.
 //   - losses=minority: fewer than half of the voters are lost at a time, and in
 //     a store one in a run. With losses=any, the service replicated has no
 //     limit.
@@ -21,8 +19,8 @@
 //
 // These overlap with each other and with the common faults:
 //
-//   - dns: lookups of one node or all fail, time out or are stale. With
-//     JoinOnly, they may deny the name.
+//   - dns: lookups of one node or all fail, time out, are stale, or deny
+//     the name.
 //   - scale-up, scale-down, rollout, move: nodes start, stop, restart in turn,
 //     or get a new address.
 //   - wipe: a node restarts on an empty disk, mostly at a new address.
@@ -38,13 +36,8 @@
 //
 // The checks are the same for all faults:
 //
-//   - At most one cluster takes writes. A node may start a second one only on
-//     silence (docs/internals/cluster-identity.md#founding): it lacks JoinOnly,
-//     has had an answer, and reaches no node with data. With Peers, a node that
-//     was silent during the first survey counts as not reached. Within 30 s
-//     after the faults, all clusters but one then stop. Unless they were
-//     restored, or clocks jump (here, with the setting drift), the oldest
-//     remains.
+//   - At most one cluster takes writes. The operator runs an init only while no
+//     node has served.
 //   - Nothing acknowledged is lost. In the service replicated, the replicas of
 //     a cluster apply the same commands, a new command follows all that were
 //     acknowledged, and a restored cluster has those from before the backup. In
@@ -53,8 +46,7 @@
 //     and sees all that were acknowledged.
 //   - No node ID has two data directories, except on an old copy of a disk.
 //   - A node stops only with the error that the manual gives for its situation.
-//     If it has given way to another cluster, the supervisor empties its disk
-//     after the faults, or with Peers leaves it stopped.
+//     The supervisor stops a node with Peers that only an operator could add.
 //   - After the faults, exactly the running nodes become the voters (in a
 //     placed store, the members), at their current addresses, and all serve.
 //     That holds again after scaling down to the founders, and after new nodes
@@ -63,9 +55,7 @@
 //     causal and eventual keys written from then on survive. So does each
 //     earlier causal key whose volume is still in use.
 //
-// The manual promises no service after the loss of a majority. If clocks jump,
-// two clusters may both go on, but never both stop. In these two cases, the
-// supervisor restores a backup after the faults, or empties all disks, and one
-// serving cluster is demanded only then. No run recovers a cluster from a
-// survivor.
+// The manual promises no service after the loss of a majority. The supervisor then
+// restores a backup after the faults, or empties all disks, and a serving cluster is
+// demanded only then. No run recovers a cluster from a survivor.
 package named

@@ -23,7 +23,6 @@ var System = &sim.System{
 		sim.Choice("replace-dead", "20s 3s 3s"),
 		sim.Choice("restless", "off on on on on on"),
 		sim.Choice("service", "replicated replicated replicated replicated replicated replicated lock lock kv-cluster placement"),
-		sim.Choice("join-only", "off off on"), // once the cluster has settled
 		// These apply only to the service replicated, and peers only to one founder.
 		sim.Choice("losses", "minority minority any"),
 		sim.Choice("naming", "names names names peers"),
@@ -50,11 +49,11 @@ type fleet struct {
 	// member is no neighbor, and it stays a learner for a moment after it was replaced.
 	formerID machine.NodeID
 
-	// seed, founders and joinOnly configure the nodes at their next start. If numbered
+	// seed and founders configure the nodes at their next start. If numbered
 	// is set, the nodes have ID and Peers instead of names.
-	seed               string
-	founders           []string
-	joinOnly, numbered bool
+	seed     string
+	founders []string
+	numbered bool
 
 	era
 }
@@ -63,13 +62,8 @@ type fleet struct {
 type era struct {
 	// restored is the backup with which it began, or nil.
 	restored *backup
-	// founded has the clusters that have started, and eldest is the first that still
-	// has data. excused counts the further ones that the manual allows.
+	// founded has the clusters that have started.
 	founded map[clusterID]bool
-	eldest  clusterID
-	excused int
-	// foundedOnSilence says that one of those has begun empty, while the first was hidden.
-	foundedOnSilence bool
 	// directories has the ID of the data directory of each node ID.
 	directories map[machine.NodeID][16]byte
 	// floor is the least number of voters, and losses counts the possible voters that
@@ -132,23 +126,22 @@ func (f *fleet) run(p *sim.Process) error {
 }
 
 func (f *fleet) serve(p *sim.Process, pod *pod) error {
-	net := f.newNetwork(p, pod)
-	_, err := host.ReadIdentity(p.Folder)
-	// An earlier process may have founded a cluster, and ended before Start returned.
-	resumes := err == nil && pod.tried
-	pod.tried = true
-	n, err := f.workload.start(p, f.config(p, pod, net))
+	n, err := f.workload.start(p, f.config(p, pod))
 	if err != nil {
 		return err
+	}
+	if f.numbered { // only a named node waits for its cluster in Start
+		if _, err := n.ReadStale(p.Stopping, func() {}); err != nil {
+			return n.wait(p.Stopping)
+		}
 	}
 	id, err := host.ReadIdentity(p.Folder)
 	if err != nil {
 		return err
 	}
-	f.checkFounding(pod, id, resumes || f.restsOnSilence(net))
+	f.checkFounding(pod, id)
 	f.checkDirectory(pod, id)
 	pod.process, pod.node, pod.identity = p, n, id
-	pod.yielded = false
 	p.Work(func(ctx context.Context) error {
 		err := n.work(ctx)
 		if err == nil {
@@ -159,16 +152,15 @@ func (f *fleet) serve(p *sim.Process, pod *pod) error {
 	return n.wait(p.Stopping)
 }
 
-func (f *fleet) config(p *sim.Process, pod *pod, net *network) replicated.Config {
+func (f *fleet) config(p *sim.Process, pod *pod) replicated.Config {
 	c := f.w.LogConfig()
-	c.Logger, c.Folder, c.Network = p.Logger, p.Folder, net
+	c.Logger, c.Folder, c.Network = p.Logger, p.Folder, &network{Network: p.Network, f: f, pod: pod}
 	if f.numbered {
 		c.ID, c.Peers = p.Machine.ID, f.peers()
 		return c
 	}
 	c.ReplaceDead = f.w.Duration("replace-dead")
 	c.Naming = replicated.Naming{Name: pod.name, Advertise: p.Machine.Address, Seeds: []string{f.seed}, Founders: f.founders, Insecure: true}
-	c.Naming.JoinOnly = net.joinOnly
 	return c
 }
 

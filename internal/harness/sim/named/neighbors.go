@@ -67,6 +67,7 @@ func newTenant(w *sim.World, seed string, machines []*sim.Machine) *fleet {
 		f.pods = append(f.pods, p)
 	}
 	f.setFounders(len(machines))
+	f.create()
 	return f
 }
 

@@ -31,9 +31,8 @@ type volume struct {
 	disk *disktest.Disk
 	// identity is from the last successful start.
 	identity host.Identity
-	// tried means that a process has run on it, and yielded that the last has given
-	// way to another cluster.
-	tried, yielded bool
+	// reusesID means that the last process on it was refused for its node ID.
+	reusesID bool
 	// rolledBack means that it is an old copy, and behind that it has not served since.
 	rolledBack, behind bool
 }
@@ -100,10 +99,6 @@ func (f *fleet) find(match func(*pod) bool) *pod {
 
 func (f *fleet) podOn(m *sim.Machine) *pod {
 	return f.find(func(p *pod) bool { return p.machine == m })
-}
-
-func (f *fleet) podAt(address string) *pod {
-	return f.find(func(p *pod) bool { return p.machine != nil && p.address == address })
 }
 
 func (f *fleet) leader() machine.NodeID {

@@ -26,9 +26,7 @@ func newFleet(w *sim.World) sim.Service {
 	}
 	f.setFounders(len(w.Machines))
 	w.Go(f.reconcile)
-	if f.clocksJump() {
-		w.Go(f.endStalemate)
-	}
+	f.create()
 	if w.Bool("restless") {
 		w.Go(f.disturb)
 	}
@@ -116,12 +114,29 @@ func (f *fleet) pauseUntilSettled() {
 	}
 }
 
+// create has an operator run an init whenever a deployment has begun empty, and no node has
+// served since.
+func (f *fleet) create() {
+	f.w.NeedInit()
+	f.w.Go(func() {
+		for ; ; f.w.Sleep(200 * time.Millisecond) {
+			first := f.find(func(p *pod) bool { return p.name == f.founders[0] && p.stays() })
+			if f.restored == nil && len(f.founded) == 0 && first != nil {
+				_ = f.w.Init(first.address) // the log has the error
+			}
+		}
+	})
+}
+
+// isLatecomer reports whether a node with Peers is no member of the cluster that has started.
+func (f *fleet) isLatecomer(p *pod) bool {
+	first := f.pods[0]
+	return first.hasData() && len(first.identity.Nodes) == 1 && p != first
+}
+
 // reconcile does what the manual asks of a deployment.
 func (f *fleet) reconcile() {
 	for ; ; f.w.Sleep(500 * time.Millisecond) {
-		if f.w.Bool("join-only") && !f.joinOnly && !f.numbered {
-			f.joinOnly = f.settled() == nil
-		}
 		if f.w.Healed() {
 			f.repair()
 		}
@@ -136,11 +151,10 @@ func (f *fleet) repair() {
 	}
 	for _, p := range f.placed() {
 		switch {
-		case !p.yielded:
-		case f.numbered: // only an operator can add it
+		case f.numbered && f.isLatecomer(p): // only an operator can add it
 			p.evict()
-		default:
-			f.w.Logf("supervisor: %s has given way, so its volume is emptied", p.name)
+		case p.reusesID:
+			f.w.Logf("supervisor: %s is refused, so its volume is emptied", p.name)
 			p.mount(f.emptyVolume())
 		}
 	}

@@ -16,7 +16,9 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/fileerr"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv/server/internal/etcdsnapshot"
 	"github.com/tenet-go/tenet/kv/server/internal/member"
 	"github.com/tenet-go/tenet/replicated"
@@ -69,6 +71,7 @@ func (e *etcdFlags) completeMember(ctx context.Context) error {
 	default:
 		err = e.firstStart(ctx)
 	}
+	c.Node.SetCreation(private.Key{}, creation.Rule{Mode: creation.LikeEtcd, Rejoin: e.rejoinAdvice()})
 	if err == nil && !isSecure(e.listenPeer[0]) && slices.ContainsFunc(c.PeerURLs, isSecure) {
 		return errors.New("this member's peer URL is https, but --listen-peer-urls is http: peers would connect without TLS")
 	}
@@ -253,15 +256,21 @@ func (e *etcdFlags) join(ctx context.Context, members map[string][]string) error
 	return nil
 }
 
+// rejoinAdvice is etcd's procedure for a member that has lost its data.
+func (e *etcdFlags) rejoinAdvice() string {
+	return fmt.Sprintf(`run "etcdctl member remove %x" and "etcdctl member add %s --peer-urls %s" at another member, `+
+		"and start with an empty --data-dir and the settings that the last command prints. Keep those settings. "+
+		`If the member was replaced before, remove the ID that "etcdctl member list" shows for its peer URL instead`,
+		uint64(e.config.Node.ID), e.name, strings.Join(e.config.PeerURLs, ","))
+}
+
 // withRemedy adds etcd's procedure to the errors of a member that may have lost
 // its data. The host's own remedy needs node IDs, which etcd's flags cannot set.
 func (e *etcdFlags) withRemedy(err error) error {
 	if err == nil || !errors.Is(err, host.ErrTwoClusters) && !strings.Contains(err.Error(), "already used this node ID") {
 		return err
 	}
-	return fmt.Errorf("%w\nIf this member has lost its data, run \"etcdctl member remove %x\" and \"etcdctl member add %s --peer-urls %s\" at another member, "+
-		"and start with an empty --data-dir and the settings that the last command prints. Keep those settings. "+
-		"If the member was replaced before, remove the ID that \"etcdctl member list\" shows for its peer URL instead", err, uint64(e.config.Node.ID), e.name, strings.Join(e.config.PeerURLs, ","))
+	return fmt.Errorf("%w\nIf this member has lost its data, %s", err, e.rejoinAdvice())
 }
 
 // severalAddresses is a network whose listener has more than one address.

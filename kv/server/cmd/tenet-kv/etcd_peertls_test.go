@@ -179,16 +179,6 @@ func TestAllMembersChangeTheirSchemeAtOnce(t *testing.T) {
 	}
 }
 
-func TestUsersAreAddedBeforeTheLastFounderStarts(t *testing.T) {
-	all := planFounders(t, peerCertificate(t), "http", "https", "https")
-	startFounders(all[:2]...)
-	_, err := all[0].client.UserAdd(t.Context(), "ann", "secret")
-	require.NoError(t, err)
-	startFounders(all[2])
-	_, err = all[2].client.UserGet(t.Context(), "ann")
-	require.NoError(t, err)
-}
-
 // The last member is down while its peers return to http. The runbook has the remedy.
 func TestAMemberMissesItsPeersReturnToHTTP(t *testing.T) {
 	all := planFounders(t, peerCertificate(t), "https", "https", "https")

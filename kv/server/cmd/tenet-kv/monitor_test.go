@@ -19,7 +19,7 @@ import (
 // monitorPort runs f in virtual time, beside a port whose responses take 100 ms.
 func monitorPort(t *testing.T, f func(t *testing.T, send func(request string) net.Conn)) {
 	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
+		network := transporttest.NewLocal(1)
 		l, err := network.Host("server").Listen(":80")
 		require.NoError(t, err)
 		defer l.Close()

@@ -123,8 +123,8 @@ func TestALoneFounderOnAnEmptyDiskWaitsWhileDNSFails(t *testing.T) {
 	seeds := founder.seeds
 	founder.seeds = "peers.test:2380"
 	founder.launch()
-	retryUntil(t, "the founder reports the failed lookup", func(context.Context) error {
-		if !strings.Contains(founder.logged(), "a lookup of the seeds has failed") {
+	retryUntil(t, "the founder says that it waits", func(context.Context) error {
+		if !strings.Contains(founder.logged(), "Is its volume mounted?") {
 			return errors.New("it has not")
 		}
 		return nil

@@ -76,7 +76,14 @@ var remedies = []remedy{
 		cause: func(s *site) {
 			s.kill(s.m[1])
 			s.wipe(s.m[1])
-			s.failToStart(s.m[1])
+			s.launch(s.m[1])
+			retryUntil(s.t, "the member says that it waits", func(context.Context) error {
+				if !strings.Contains(s.m[1].logged(), "Is its volume mounted?") {
+					return errors.New("it has not")
+				}
+				return nil
+			})
+			s.kill(s.m[1])
 		},
 		follow:   replaceSecondMember,
 		harmless: missAWrite,
