@@ -153,6 +153,9 @@ func (h *Host) recoverStorage(c GroupConfig) (machine.Durable, error) {
 // Unless the machine is a machine.Auditor, it also does so if a majority rejects its settings.
 func (g *Group) Start(app Application) error {
 	h := g.host
+	if err := g.markKind(); err != nil {
+		return err
+	}
 	if err := h.settings.Finalize(); err != nil {
 		return err
 	}

@@ -1,8 +1,15 @@
 package host
 
 import (
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/internal/markers"
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/machine"
 )
 
 func (h *Host) markers(group uint64) markers.Group { return markers.Group{Dir: h.dir, ID: group} }
@@ -34,3 +41,22 @@ func (h *Host) Quarantined(group uint64) (string, error) { return h.markers(grou
 // Discarded returns the reason of the last quarantine that Repair has ended, or
 // "". Data that the group kept elsewhere before that must not be used either.
 func (h *Host) Discarded(group uint64) (string, error) { return h.markers(group).Discarded() }
+
+// replicatedLog is the part of replog.Protocol by which the offline tools can handle a group.
+type replicatedLog interface {
+	Survive(own machine.Durable, others []machine.Durable) ([]machine.Record, error)
+}
+
+// markKind tells the offline tools which groups they must leave alone.
+func (g *Group) markKind() error {
+	h, id := g.host, g.config.ID
+	_, isLog := g.config.Protocol.(replicatedLog)
+	dir, err := h.dir.Sub(layout.BlobsDir(id))
+	if err == nil {
+		err = datadir.MarkOther(dir, !isLog)
+	}
+	if err == nil || slices.Contains(h.Recorded(), id) {
+		return nil // a full disk must not keep an upgraded node from starting
+	}
+	return fmt.Errorf("host: group %d: record its kind: %w", id, fileerr.Explain(err))
+}

@@ -102,6 +102,9 @@ func ForgetSetting(c Config, name string) error {
 // fails if a node in others has a further one, unless this node has destroyed or
 // skipped its ID: that group is lost, with a warning to c.Logger.
 //
+// The data of other services on the node, such as counters, stays as it is. Remove
+// the lost nodes from those services afterwards, and never reuse their node IDs.
+//
 // Recover is not atomic. Copy the data directory first. If a crash interrupts
 // Recover, call it again on the copy.
 func Recover(c Config, others ...Config) error {

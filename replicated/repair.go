@@ -6,6 +6,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/offline"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -42,6 +43,8 @@ func nonce(rt *sched.Scheduler) uint64 { return rt.Rand().Uint64() | 1 }
 // forgotten its votes, so it counts as down until a majority of the members has
 // readmitted it. The node itself does not count toward that majority.
 //
+// Repair refuses a node that also runs another service, such as counters.
+//
 // Each application that the node later starts without data must also be
 // readmitted, because the data directory may predate that application.
 func Repair(c Config) error {
@@ -56,10 +59,24 @@ func Repair(c Config) error {
 		if remedy := c.insteadOfRepair(log); remedy != "" {
 			return nil, fmt.Errorf("this node does not support repair: %s", remedy)
 		}
+		if err := checkOnlyLogs(c); err != nil {
+			return nil, err
+		}
 		return log.(repairable).Repair(log.Empty(id.Node), nonce(sched.Of(c.Folder))), nil
 	})
 	if err != nil {
 		return fmt.Errorf("replicated: repair a node: %w", err)
 	}
 	return nil
+}
+
+// checkOnlyLogs returns an error if a repair would take the data of another service. All groups
+// share the write-ahead log, and only a replicated log can get its data back.
+func checkOnlyLogs(c Config) error {
+	others, err := offline.OtherGroups(c.offline())
+	if err != nil || len(others) == 0 {
+		return err
+	}
+	return fmt.Errorf("the groups %v of this node belong to services without a repair, so nothing was changed: "+
+		"leave the node stopped, and replace it in each service by a node with a new node ID", others)
 }

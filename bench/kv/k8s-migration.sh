@@ -86,7 +86,8 @@ move() {
   stop "$apiserver"
   etcdctl snapshot save "$2.db" >etcdctl.log 2>&1
   stop "$store"
-  "$1" snapshot restore "$2.db" --data-dir="$2.data" $(printf '%s\n' "${flags[@]}" | grep -e ^--name -e ^--initial-) 2>restore.log || fail restore
+  keep=$([ "$1" = etcdutl ] || echo --keep-revision)
+  "$1" snapshot restore "$2.db" --data-dir="$2.data" $keep $(printf '%s\n' "${flags[@]}" | grep -e ^--name -e ^--initial-) 2>restore.log || fail restore
   start "$2" "$2.data" "$uncached"
   await api $widgets # a custom resource is served once its cache is filled
   objects | diff objects.before - || fail "the objects differ"

@@ -127,7 +127,11 @@ func (m *migration) start(program string, size int, restore ...string) (all []*m
 		s, peer := &member{dir: filepath.Join(t.TempDir(), "data"), endpoint: "http://" + free[size+i]}, "http://"+free[i]
 		flags := []string{"--name", fmt.Sprint(i + 1), "--data-dir", s.dir, "--initial-cluster", numbered("http://", free[:size]), "--initial-advertise-peer-urls", peer}
 		if len(restore) > 0 {
-			execute(t, map[string]string{m.tenet: m.tenet, m.etcd: m.etcdutl}[program], slices.Concat([]string{"snapshot", "restore"}, restore, flags)...)
+			command := slices.Concat([]string{"snapshot", "restore"}, restore, flags)
+			if program == m.tenet && !slices.Contains(restore, "--mark-compacted") {
+				command = append(command, "--keep-revision")
+			}
+			execute(t, map[string]string{m.tenet: m.tenet, m.etcd: m.etcdutl}[program], command...)
 		}
 		server := exec.Command(program, append(flags,
 			"--listen-peer-urls", peer, "--listen-client-urls", s.endpoint, "--advertise-client-urls", s.endpoint, "--bcrypt-cost=4")...)

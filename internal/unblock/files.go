@@ -184,13 +184,10 @@ func checkHistory(_ context.Context, c Config) (removal, error) {
 	}, nil
 }
 
-// storeCausalGroup is the directory of the causal keys of a kv/cluster.
-const storeCausalGroup = "blobs-1073741824"
-
 // numbersItsWrites reports whether the node is known to run a service in which each node
 // numbers its own writes. Only package tenet records which service a host runs.
 func numbersItsWrites(c Config) (bool, error) {
-	subs, err := c.Folder.Subs()
+	groups, err := datadir.Groups(c.Folder)
 	if err != nil {
 		return false, err
 	}
@@ -201,7 +198,7 @@ func numbersItsWrites(c Config) (bool, error) {
 		return false, err
 	}
 	numbering := []string{"counter", "counter/named", "kv/causal"}
-	return slices.Contains(subs, storeCausalGroup) || slices.Contains(numbering, settings.Host["tenet service"]), nil
+	return slices.Contains(groups, datadir.StoreGroup) || slices.Contains(numbering, settings.Host["tenet service"]), nil
 }
 
 var quarantineFile = regexp.MustCompile(`^QUARANTINE-\d+$`)

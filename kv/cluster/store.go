@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -53,7 +54,7 @@ type Config struct {
 
 // The group IDs on the host. They are stored in the data directory and must not
 // change. Shards use the IDs from 1 up.
-const causalGroup, eventualGroup = 1 << 30, 1<<30 + 1
+const causalGroup, eventualGroup = datadir.StoreGroup, datadir.StoreGroup + 1
 
 // Store is one node of a store. It implements [kv.Mixed] and is safe for
 // concurrent use.

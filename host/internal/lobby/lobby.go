@@ -139,7 +139,10 @@ func (l *Lobby) Start() {
 	if l.mayBeWiped() {
 		l.awaitFormerMembers()
 	}
-	l.attempt(l.config.Life.Context(), "")
+	// A slow lookup must not delay the start. The later surveys wait for it.
+	ctx, cancel := l.rt.WithTimeout(l.config.Life.Context(), survey.Timeout)
+	defer cancel()
+	l.attempt(ctx, "")
 	if l.IsWaiting() {
 		l.config.Life.Go(l.run)
 	} else if l.config.SelfCreates {

@@ -70,6 +70,7 @@
 // requires progress, and checks the service's promise. Where a service has remote
 // clients, one of each build runs through the whole upgrade. Most cases end with the
 // finalization. The case values also has a rollback, and values that release 7 changes.
+// The case wiped goes on with empty data directories, and another cluster at the same addresses.
 // TestRollingUpgradeFromRelease6 checks that nodes and clients of release 6 are
 // refused, and that both ways to upgrade in that error keep the data. Both tests run
 // only on request:

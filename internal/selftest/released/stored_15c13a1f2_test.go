@@ -66,7 +66,7 @@ func TestWipedFounderStaysStopped(t *testing.T) {
 	forEachDirectory(t, "wiped", func(e *env) {
 		_, err := e.openHost(1, replicated.Peers{1: peers[1]})
 		require.ErrorIs(e, err, host.ErrTwoClusters)
-		require.ErrorContains(e, err, "tenet node unblock --dir DIR wiped")
+		require.ErrorContains(e, err, "tenet node unblock --dir DIR rivals")
 	})
 }
 

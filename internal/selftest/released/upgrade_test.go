@@ -79,6 +79,7 @@ var upgradeCases = []upgradeCase{
 		atEachStage: actions{(*processes).activate},
 	}.run},
 	{"values", allServices, upgradeValues},
+	{"wiped", allServices, upgradeAndWipe},
 	{"join-raft", allServices, mixJoiners("raft")},
 	{"join-multipaxos", allServices, mixJoiners("multipaxos")},
 	{"compat-raft", compatServer, upgradeCompat},

@@ -55,7 +55,7 @@ func asService(t *testing.T, s service, story func(w *world, top string)) {
 		defer w.end()
 		w.servers[1].dir = filepath.Join(top, "1")
 		w.become(serviceUser)
-		w.start(1)
+		w.create(1)
 		w.write(1)
 		w.must(w.replica(1).Compact())
 		w.write(1)

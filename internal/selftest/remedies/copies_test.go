@@ -279,10 +279,10 @@ func startUnseen(w *world) {
 func rollBackOneWrite(w *world) {
 	w.pass(10 * time.Second)
 	w.write(1)
-	w.rt.Sleep(100 * time.Millisecond)
+	w.rt.Sleep(time.Millisecond)
 	old := w.copyDisk(2)
 	w.write(1)
-	w.rt.Sleep(100 * time.Millisecond)
+	w.rt.Sleep(time.Millisecond)
 	w.crash(2)
 	w.servers[2].disk = old
 }

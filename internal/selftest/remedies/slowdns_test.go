@@ -3,6 +3,7 @@
 package remedies
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -17,7 +18,6 @@ import (
 
 	"github.com/tenet-go/tenet/detector/gossip"
 	membership "github.com/tenet-go/tenet/detector/group"
-	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/loopback"
 	"github.com/tenet-go/tenet/replicated"
@@ -64,7 +64,7 @@ func slowPeers(t *testing.T) {
 	require.NoError(t, client.Close())
 }
 
-// A node that has lost its disk must learn that before it stores a new identity.
+// A node that has lost its disk says so, however long the lookup takes.
 func slowSurvey(t *testing.T) {
 	addresses := freeAddresses(t, 2)
 	peers := replicated.Peers{1: addresses[0], 2: addresses[1]}
@@ -73,10 +73,9 @@ func slowSurvey(t *testing.T) {
 
 	peers = replicated.Peers{1: withName("survey", addresses[0]), 2: addresses[1]}
 	n, err := replicated.Start(t.Context(), new(list), onEmptyDisk(replicated.Config{ID: 2, Peers: peers}))
-	if err == nil {
-		_ = n.Close(t.Context()) // the test fails anyway
-	}
-	require.ErrorIs(t, err, host.ErrRejected)
+	require.NoError(t, err)
+	require.ErrorContains(t, n.Ready(inTime(t, slowLookup+5*time.Second)), "know node 2 with another data directory")
+	require.NoError(t, n.Close(t.Context()))
 }
 
 func startWithoutDNS(t *testing.T) {
@@ -139,7 +138,7 @@ func onEmptyDisk(c replicated.Config) replicated.Config {
 	return c
 }
 
-// startAll starts nodes at once, and makes a write through each.
+// startAll starts nodes at once, creates their cluster, and makes a write through each.
 func startAll(t *testing.T, configs ...replicated.Config) []*replicated.Node {
 	ctx := inTime(t, time.Minute)
 	nodes := make([]*replicated.Node, len(configs))
@@ -154,8 +153,9 @@ func startAll(t *testing.T, configs ...replicated.Config) []*replicated.Node {
 			}
 		})
 	}
+	_, err := replicated.Init(ctx, cmp.Or(configs[0].Listen, configs[0].Peers[1]), replicated.ClientConfig{})
 	starts.Wait()
-	for _, err := range errs {
+	for _, err := range append(errs, err) {
 		require.NoError(t, err)
 	}
 	return nodes

@@ -17,8 +17,6 @@ var goneNames = []string{
 	"host.ErrDiverged",
 	// It is the default.
 	"Config.StrictReplay",
-	// An empty node always waits.
-	"JoinOnly",
 	// These were aliases of internal functions, which only Tenet's checks call.
 	"rafttest.Abstraction",
 	"twopctest.Abstraction",

@@ -23,7 +23,7 @@ func Detach(c Config, copyOf, cluster string) error {
 			return err
 		}
 		d := &Directory{Host: h, logger: warnings.Logger(c.Logger)}
-		if err := d.readWithAny(c.Logs); err != nil {
+		if err := d.readWithAny(c); err != nil {
 			return err
 		}
 		// A log that an interrupted call has rewritten stays as it is.

@@ -9,6 +9,8 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"os"
+	"slices"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
@@ -44,6 +46,8 @@ type Directory struct {
 	LogName string
 	// Groups are the applications, sorted by group ID.
 	Groups []Group
+	// Others are the groups of other services, such as counters. They are not read.
+	Others []uint64
 
 	logger *slog.Logger
 	// view is set if the directory is only read.
@@ -68,7 +72,7 @@ func Open(c Config) (*Directory, error) {
 		return nil, err
 	}
 	d := &Directory{Host: h, logger: warnings.Logger(c.Logger)}
-	if err := d.readWithAny(c.Logs); err != nil {
+	if err := d.readWithAny(c); err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
 	return d, nil
@@ -81,7 +85,7 @@ func Look(c Config) (*Directory, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := d.readWithAny(c.Logs); err != nil {
+	if err := d.readWithAny(c); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
 	return d, nil
@@ -119,9 +123,34 @@ func (d *Directory) Close() error {
 	return errors.Join(err, d.view.Close())
 }
 
-func (d *Directory) readWithAny(logs []Log) error {
+// OtherGroups returns the groups of a data directory that are known to be no replicated logs.
+func OtherGroups(c Config) ([]uint64, error) {
+	folder := c.Folder
+	if folder == nil {
+		if _, err := os.Stat(c.Dir); err != nil {
+			return nil, nil // the caller's next step reports it, and this one must not create it
+		}
+		var err error
+		if folder, err = disk.OS(c.Dir); err != nil {
+			return nil, fileerr.Explain(err)
+		}
+	}
+	groups, err := datadir.OtherGroups(folder)
+	return groups, fileerr.Explain(err)
+}
+
+func (d *Directory) readWithAny(c Config) error {
+	others, err := OtherGroups(c)
+	if err != nil {
+		return err
+	}
+	// The groups of a kv/cluster belong together, and a directory without a log is another
+	// service's. Reading those groups fails, as it should.
+	if !slices.Contains(others, datadir.StoreGroup) && len(others) < len(d.Host.Recorded()) {
+		d.Others = others
+	}
 	var failures []error
-	for _, log := range logs {
+	for _, log := range c.Logs {
 		err := d.read(log)
 		if err == nil {
 			return nil
@@ -146,6 +175,9 @@ func (d *Directory) read(log Log) error {
 	}
 	var groups []Group
 	for _, id := range d.Host.Recorded() {
+		if slices.Contains(d.Others, id) {
+			continue
+		}
 		// A created group has its own initial members.
 		groupIdentity, _ := d.Host.GroupIdentity(id)
 		protocol, err := log.New(groupIdentity)

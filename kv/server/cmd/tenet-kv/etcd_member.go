@@ -142,7 +142,7 @@ func (e *etcdFlags) holdsEtcdData() error {
 		flags += " --initial-advertise-peer-urls " + strings.Join(e.peerURLs, ",")
 	}
 	return fmt.Errorf("--data-dir %s holds etcd's data, which must be imported. Run \"etcdctl snapshot save etcd.db\" once, then on each member\n"+
-		"  tenet-kv snapshot restore etcd.db %s\nand start with --data-dir NEW_DIR. See docs/etcd/migration.md", e.dir(), flags)
+		"  tenet-kv snapshot restore etcd.db %s --keep-revision\nand start with --data-dir NEW_DIR. See docs/etcd/migration.md", e.dir(), flags)
 }
 
 // restart configures a member that has data. As in etcd, the --initial-* flags

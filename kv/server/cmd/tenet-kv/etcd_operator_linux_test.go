@@ -132,6 +132,11 @@ func TestASnapshotOfTheLastMemberCanBeRestored(t *testing.T) {
 	restored.launch()
 	restored.awaitReady()
 	requireKey(t, restored.client(), "a")
+
+	put, err := restored.client().Put(ctx, "b", "")
+	require.NoError(t, err)
+	require.Greater(t, put.Header.Revision, int64(1_000_000_000), "the lost members may have issued further revisions")
+	require.LessOrEqual(t, len(fmt.Sprint(put.Header.Revision)), 14)
 }
 
 func TestForceNewClusterAfterTheLossOfAMajority(t *testing.T) {

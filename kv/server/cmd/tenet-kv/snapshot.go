@@ -31,8 +31,12 @@ func newRestore() *cobra.Command {
 		Use:   "restore FILE",
 		Short: "Create a data directory from an etcd snapshot",
 		Long: `Create a data directory from a file of "etcdctl snapshot save", taken from etcd
-3.4 to 3.7 or from this server. Revisions, history, leases, users and roles are
-kept. Restore the same file on every member, with the same list of members.
+3.4 to 3.7 or from this server. Keys, leases, users and roles are kept. Restore
+the same file on every member, with the same flags and list of members.
+
+The first start skips all revisions that the old cluster may have issued since,
+and drops the history. If nothing was written after the snapshot, as in a planned
+move from etcd, --keep-revision keeps both.
 
 Describe the member as "serve" will: with etcd's flags (--name, --data-dir,
 --initial-*), or with --id, --dir and --peers.`,
@@ -53,11 +57,15 @@ Describe the member as "serve" will: with etcd's flags (--name, --data-dir,
 	f.DurationVar(&own.ElectionTimeout, "election-timeout", 0, "with --leases: the servers' election timeout (default 1s)")
 	var o etcdsnapshot.Options
 	f.BoolVar(&o.SkipHashCheck, "skip-hash-check", false, "accept a missing or wrong checksum, as needed for a copy of member/snap/db")
-	f.Uint64Var(&o.Bump, "bump-revision", 0, "add this `number` to the revision, if clients may have seen later ones; needs --mark-compacted")
+	f.Uint64Var(&o.Bump, "bump-revision", 0, "skip exactly this `number` of revisions, as etcdutl does; needs --mark-compacted")
+	f.BoolVar(&o.KeepRevision, "keep-revision", false, "keep the revision and the history; only if nothing was written after the snapshot")
 	compacted := f.Bool("mark-compacted", false, "compact at the bumped revision, so that watchers read the keys again")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		if *compacted != (o.Bump > 0) {
 			return errors.New("--mark-compacted and a --bump-revision above 0 must be set together")
+		}
+		if o.KeepRevision && o.Bump > 0 {
+			return errors.New("--keep-revision cannot be combined with --bump-revision")
 		}
 		node := *own
 		switch native := slices.ContainsFunc([]string{"id", "dir", "peers"}, f.Changed); {
@@ -84,6 +92,9 @@ Describe the member as "serve" will: with etcd's flags (--name, --data-dir,
 		}
 		_, err = fmt.Fprintf(command.OutOrStdout(), "restored %s: revision %d, compacted at %d, %d keys, %d leases, %d users, %d roles\n",
 			node.Dir, s.Revision, s.Compacted, s.Keys, s.Leases, s.Users, s.Roles)
+		if err == nil && !o.KeepRevision && o.Bump == 0 {
+			_, err = fmt.Fprintln(command.OutOrStdout(), "the first start skips to a later revision, and drops the history")
+		}
 		return err
 	}
 	return command

@@ -34,7 +34,7 @@ func TestSnapshotSaveAndRestore(t *testing.T) {
 	expect(2, "--id is 2", "snapshot restore FILE --dir DIR --id 2 --peers 1=a:1")
 	expect(2, "has no member", "snapshot restore FILE --data-dir DIR --initial-cluster a=http://a:1")
 	require.NoDirExists(t, dir)
-	expect(0, "revision 3, compacted at 0, 1 keys", "snapshot restore FILE --dir DIR --peers 1=127.0.0.1:0 --id 1")
+	expect(0, "revision 3, compacted at 0, 1 keys", "snapshot restore FILE --dir DIR --peers 1=127.0.0.1:0 --id 1 --keep-revision")
 	second := serve(dir)
 	expect(0, "2\ta\t1\n", "get -l a --revision 2 --endpoints "+second)
 	expect(0, "revision 4\n", "put a 3 --endpoints "+second)

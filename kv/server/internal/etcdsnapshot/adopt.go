@@ -115,7 +115,7 @@ func adopt(ctx context.Context, node replicated.Config) (Summary, error) {
 		return Summary{}, fmt.Errorf("%s: %w", im.path, err)
 	}
 	im.head.Origin += fmt.Sprintf("%.16x", hash.Sum(nil))
-	return im.create(node)
+	return im.create(node, im.head.Origin) // the flags of etcdutl have chosen the revision
 }
 
 // renameIn renames an entry of dir durably.

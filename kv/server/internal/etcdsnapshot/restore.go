@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -22,6 +23,9 @@ type Options struct {
 	// Bump, if not 0, is added to the revision, and the history is compacted at
 	// the result.
 	Bump uint64
+	// KeepRevision continues at the snapshot's revision, with its history. Without it
+	// or Bump, the first start skips all revisions that the old cluster may have issued.
+	KeepRevision bool
 }
 
 // Summary describes what a restore has imported.
@@ -57,7 +61,11 @@ func Restore(ctx context.Context, path string, node replicated.Config, o Options
 	if err := im.read(o); err != nil {
 		return Summary{}, err
 	}
-	return im.create(node)
+	origin := im.head.Origin
+	if !o.KeepRevision && o.Bump == 0 {
+		origin = datadir.DerivedOrigin(origin, origin)
+	}
+	return im.create(node, origin)
 }
 
 func newImporter(ctx context.Context, path string, node replicated.Config) *importer {
@@ -82,12 +90,12 @@ func (im *importer) read(o Options) error {
 	return nil
 }
 
-// create writes the node's files, after read.
-func (im *importer) create(node replicated.Config) (Summary, error) {
-	// The state already has the backup's origin, so the store skips no revisions.
+// create writes the node's files, after read. The store skips revisions unless origin is the
+// one that its state has.
+func (im *importer) create(node replicated.Config, origin string) (Summary, error) {
 	node.Application, node.Logger = client.NewService().ApplicationName(), nil
 	err := pipe(
-		func(w io.Writer) error { return replicated.WriteBackup(w, im.head.Origin, im) },
+		func(w io.Writer) error { return replicated.WriteBackup(w, origin, im) },
 		func(r io.Reader) error { return replicated.Restore(node, r) })
 	if im.refused != nil {
 		err = fmt.Errorf("%s: %w", im.path, im.refused)

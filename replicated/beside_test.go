@@ -1,0 +1,117 @@
+package replicated_test
+
+import (
+	"bytes"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	counters "github.com/tenet-go/tenet/counter/named/group"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// program runs a state machine and counters on one data directory.
+type program struct {
+	config   replicated.Config
+	server   *replicated.Server
+	node     *replicated.Node
+	counters *counters.Counters
+}
+
+var requests = counters.Key{Name: "requests"}
+
+func (s sums) startProgram(c replicated.Config) *program {
+	p := &program{config: c}
+	var err error
+	p.server, err = replicated.Open(c)
+	require.NoError(s.t, err)
+	p.node, err = p.server.Start(s.t.Context(), 1, &sum{})
+	require.NoError(s.t, err)
+	p.counters, err = counters.Start(p.server.Host(), counters.Config{ID: 2})
+	require.NoError(s.t, err)
+	return p
+}
+
+func (s sums) stopPrograms(programs ...*program) {
+	for _, p := range programs {
+		require.NoError(s.t, p.server.Close())
+		p.counters.Close()
+	}
+}
+
+// startPrograms returns three programs, whose sum is 5, and whose counter is 7.
+func (s sums) startPrograms() (programs []*program) {
+	for id := range machine.NodeID(3) {
+		programs = append(programs, s.startProgram(s.config(id+1, 1, 2, 3)))
+	}
+	s.add(programs[0].node, "5", "5")
+	_, err := programs[0].counters.AddReplicated(s.t.Context(), requests, 7)
+	require.NoError(s.t, err)
+	time.Sleep(5 * time.Second) // virtual: all nodes have both
+	return programs
+}
+
+func (s sums) requireCount(p *program, want int64) {
+	count, err := p.counters.Value(s.t.Context(), requests)
+	require.NoError(s.t, err)
+	require.Equal(s.t, want, count)
+}
+
+func TestRepairRefusesANodeWithAnotherService(t *testing.T) {
+	inBubble(t, func(t *testing.T, s sums) {
+		programs := s.startPrograms()
+		s.stopPrograms(programs[2])
+		require.ErrorContains(t, replicated.Repair(programs[2].config), "replace it in each service by a node with a new node ID")
+
+		programs[2] = s.startProgram(programs[2].config)
+		s.add(programs[2].node, "1", "6")
+		s.requireCount(programs[2], 7)
+		s.stopPrograms(programs...)
+	})
+}
+
+func TestSeveralServicesSurviveARecoveryAndANewMember(t *testing.T) {
+	inBubble(t, func(t *testing.T, s sums) {
+		programs := s.startPrograms()
+		s.stopPrograms(programs...)
+		alone := programs[0].config
+		require.NoError(t, replicated.Recover(alone, programs[1].config))
+
+		alone.Peers = s.config(1, 1).Peers
+		first := s.startProgram(alone)
+		s.add(first.node, "1", "6")
+		s.requireCount(first, 7)
+		for _, lost := range []machine.NodeID{2, 3} {
+			require.NoError(t, first.counters.Evict(t.Context(), lost))
+		}
+
+		joining := s.config(4, 1, 4)
+		joining.Join = true
+		added := s.startProgram(joining)
+		require.NoError(t, first.node.Add(t.Context(), replicated.Member{ID: 4, Address: joining.Peers[4]}))
+		require.NoError(t, first.counters.AddMember(t.Context(), 4, joining.Peers[4]))
+		s.add(added.node, "1", "7")
+		time.Sleep(5 * time.Second) // virtual
+		s.requireCount(added, 7)
+		s.stopPrograms(first, added)
+	})
+}
+
+// A backup has one state machine, so the counters of the restored node begin at zero.
+func TestSeveralServicesStartOnARestoredNode(t *testing.T) {
+	inBubble(t, func(t *testing.T, s sums) {
+		programs := s.startPrograms()
+		var backup bytes.Buffer
+		require.NoError(t, programs[0].node.Backup(t.Context(), &backup))
+		s.stopPrograms(programs...)
+
+		alone := s.config(1, 1)
+		require.NoError(t, replicated.Restore(alone, &backup))
+		restored := s.startProgram(alone)
+		s.add(restored.node, "1", "6")
+		s.requireCount(restored, 0)
+		s.stopPrograms(restored)
+	})
+}
