@@ -1,6 +1,7 @@
 package tenet_test
 
 import (
+	"bytes"
 	"context"
 	"testing"
 	"testing/synctest"
@@ -79,5 +80,79 @@ func TestAKVClientOfALockServerIsToldSo(t *testing.T) {
 
 		require.NoError(t, conn.Close())
 		require.NoError(t, server.Shutdown(background))
+	})
+}
+
+func startLockServer(t *testing.T, node tenet.Config, c lock.Config) *tenet.Locks {
+	s, err := tenet.StartLocks(t.Context(), node, c)
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = s.Shutdown(background) }) // it may have stopped
+	return s
+}
+
+// The lock is granted after the backup, and its holder is partitioned from the restored cluster.
+func TestARestoredLockServiceWaitsForEarlierHolders(t *testing.T) {
+	for name, withNames := range map[string]bool{"with IDs": false, "with names": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				network := transporttest.NewLocal(1)
+				old := startLockServer(t, simulated(1, 1, disktest.New(1), network), lock.Config{})
+				var backup bytes.Buffer
+				require.NoError(t, old.Node().Backup(t.Context(), &backup))
+				conn, err := replicated.Dial(t.Context(), []string{"node1:1"}, replicated.ClientConfig{Network: network.Host("worker")})
+				require.NoError(t, err)
+				defer conn.Close()
+				worker, err := lock.New(conn, lock.Config{TTL: lock.DefaultLongestTTL})
+				require.NoError(t, err)
+				defer worker.Close(inTenSeconds(t)) //nolint:errcheck // it has lost its session
+				held, err := worker.Lock(t.Context(), "payroll")
+				require.NoError(t, err)
+				network.Isolate("worker")
+				require.NoError(t, old.Shutdown(background))
+
+				restored := simulated(1, 1, disktest.New(2), network)
+				require.NoError(t, replicated.Restore(restored, &backup))
+				asked := restored
+				if withNames { // the call goes to a node that joins
+					restored, asked = namedAs(restored, "node1"), namedAs(simulated(2, 2, disktest.New(3), network), "node2")
+					startLockServer(t, restored, lock.Config{})
+				}
+				s := startLockServer(t, asked, lock.Config{})
+				_, err = s.Lock(t.Context(), "payroll")
+				require.NoError(t, err)
+				require.Error(t, held.Context().Err(), "the lock has two holders")
+
+				require.NoError(t, s.Shutdown(background))
+				_, err = startLockServer(t, asked, lock.Config{}).Lock(inTenSeconds(t), "other")
+				require.NoError(t, err, "a restart does not wait again")
+			})
+		})
+	}
+}
+
+func namedAs(c tenet.Config, name string) tenet.Config {
+	c.ID, c.Peers, c.Listen = 0, nil, name+":1"
+	c.Naming = replicated.Naming{Name: name, Seeds: []string{"node1:1"}, Founders: []string{"node1"}, Insecure: true}
+	return c
+}
+
+func TestAClientCannotExceedTheLongestTTL(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := transporttest.NewLocal(1)
+		startLockServer(t, simulated(1, 1, disktest.New(1), network), lock.Config{LongestTTL: time.Hour})
+		conn, err := replicated.Dial(t.Context(), []string{"node1:1"}, replicated.ClientConfig{Network: network.Host("worker")})
+		require.NoError(t, err)
+		defer conn.Close()
+		lockFor := func(ttl time.Duration) error {
+			locks, err := lock.New(conn, lock.Config{TTL: ttl})
+			require.NoError(t, err)
+			_, err = locks.Lock(t.Context(), "a")
+			require.NoError(t, locks.Close(t.Context()))
+			return err
+		}
+		require.NoError(t, lockFor(time.Hour))
+		err = lockFor(time.Hour + time.Second)
+		require.ErrorIs(t, err, tenet.ErrNotApplied)
+		require.ErrorContains(t, err, "the cluster allows at most 1h0m0s")
 	})
 }

@@ -62,6 +62,7 @@ func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error)
 		return nil, err
 	}
 	service := lock.NewService()
+	service.LongestTTL = max(c.LongestTTL, c.TTL)
 	node.Shared = shared("lock", node)
 	n, err := replicated.Start(ctx, newVerifiableLocks(service), node)
 	if err != nil {

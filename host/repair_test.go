@@ -27,7 +27,7 @@ func TestRepairRefusesAFolderThatNamesNoGroup(t *testing.T) {
 	}
 
 	group := filepath.Join(c.Dir, "blobs-1")
-	require.NoError(t, os.Remove(group))
+	require.NoError(t, os.RemoveAll(group))
 	require.ErrorContains(t, host.Repair(c, records), "such as blobs-1")
 	require.NoFileExists(t, filepath.Join(c.Dir, "log", "00000001.wal.damaged"))
 

@@ -90,6 +90,9 @@ func (t *Table) Renumber(origin string, now time.Time) {
 	}
 }
 
+// Origin returns the argument of the last Renumber, or "".
+func (t *Table) Origin() string { return t.origin }
+
 // names returns those of the held locks, sorted.
 func (t *Table) names() []string { return slices.Sorted(maps.Keys(t.locks)) }
 

@@ -2,6 +2,7 @@ package replicated_test
 
 import (
 	"bytes"
+	"context"
 	"testing"
 	"time"
 
@@ -37,7 +38,7 @@ func (s sums) startProgram(c replicated.Config) *program {
 func (s sums) stopPrograms(programs ...*program) {
 	for _, p := range programs {
 		require.NoError(s.t, p.server.Close())
-		p.counters.Close()
+		_ = p.counters.Shutdown(s.t.Context()) // it reports that its host is closed
 	}
 }
 
@@ -83,15 +84,17 @@ func TestSeveralServicesSurviveARecoveryAndANewMember(t *testing.T) {
 		first := s.startProgram(alone)
 		s.add(first.node, "1", "6")
 		s.requireCount(first, 7)
-		for _, lost := range []machine.NodeID{2, 3} {
-			require.NoError(t, first.counters.Evict(t.Context(), lost))
-		}
 
 		joining := s.config(4, 1, 4)
 		joining.Join = true
 		added := s.startProgram(joining)
 		require.NoError(t, first.node.Add(t.Context(), replicated.Member{ID: 4, Address: joining.Peers[4]}))
-		require.NoError(t, first.counters.AddMember(t.Context(), 4, joining.Peers[4]))
+		soon, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		require.ErrorIs(t, first.counters.AddMember(soon, 4, joining.Peers[4]), replicated.ErrUnknown, "the lost members do not respond")
+		for _, lost := range []machine.NodeID{2, 3} {
+			require.NoError(t, first.counters.Evict(t.Context(), lost))
+		}
 		s.add(added.node, "1", "7")
 		time.Sleep(5 * time.Second) // virtual
 		s.requireCount(added, 7)

@@ -23,6 +23,7 @@ func TestTheFirstMemberDoesNotFoundAgainOnAnEmptyDisk(t *testing.T) {
 				for _, id := range []machine.NodeID{2, 3} {
 					c := s.config(id, 1, id)
 					c.Join = true
+					c.SetCreation(private.Key{}, creation.Rule{Mode: mode})
 					last = s.start(c)
 					defer s.close(last) //nolint:gocritic // it runs until the test ends
 					require.NoError(t, first.Add(t.Context(), replicated.Member{ID: id, Address: c.Peers[id]}))

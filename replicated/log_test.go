@@ -55,7 +55,7 @@ func TestHandshakeSettings(t *testing.T) {
 			require.NoError(t, err)
 			defer func() { require.NoError(t, s.Close()) }()
 			var hello []byte
-			for hello == nil || bytes.Contains(hello, []byte("host: join")) { // surveys come first
+			for hello == nil || bytes.Contains(hello, []byte("host: ")) { // surveys come first
 				conn, err := peer.Accept()
 				require.NoError(t, err)
 				hello, _ = io.ReadAll(conn) // until the node's handshake times out

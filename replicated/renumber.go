@@ -54,6 +54,9 @@ func (n *Node) newRenumberGate() *renumber.Gate {
 		App:      app,
 		Identity: n.identity(),
 		Time:     n.renumberTime(),
+		Delay:    n.renumberDelay(),
+		Stopped:  n.life.Open().Done(),
+		Logger:   n.config.Logger,
 		Propose:  n.proposeRenumbering,
 		Explain:  n.leaderless,
 	})
@@ -78,6 +81,21 @@ func (n *Node) renumberTime() func(uint64) uint64 {
 		_ = n.applier.AwaitAbove(context.Background(), 0)
 		return app.RenumberTime(private.Key{}, now)
 	}
+}
+
+// delayer is Tenet's lock service, whose earlier holders must expire first.
+type delayer interface {
+	RenumberDelay(_ private.Key, origin string) time.Duration
+}
+
+// renumberDelay returns nil if the application needs no delay.
+func (n *Node) renumberDelay() func() time.Duration {
+	app, ok := n.app.(delayer)
+	if !ok {
+		return nil
+	}
+	origin := n.identity().Origin
+	return func() time.Duration { return app.RenumberDelay(private.Key{}, origin) }
 }
 
 // proposeRenumbering is proposeOnce for the one entry that the gate does not hold back.

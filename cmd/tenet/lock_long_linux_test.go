@@ -108,7 +108,7 @@ func startLockServer(t *testing.T) lockServer {
 }
 
 func (s lockServer) shell(name, script string, flags ...string) *lockProcess {
-	return startLock(s.t, slices.Concat([]string{"run", name, "--servers", s.address, "--ttl", "10m", "--grace", "10ms"}, flags, []string{"--", "sh", "-c", script})...)
+	return startLock(s.t, slices.Concat([]string{"run", name, "--servers", s.address, "--ttl", "1m", "--grace", "10ms"}, flags, []string{"--", "sh", "-c", script})...)
 }
 
 // lockDaemon starts a process that ignores SIGTERM, leaves its parent and its

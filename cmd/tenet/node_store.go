@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -118,15 +117,7 @@ func (s *storeChange) change(ctx context.Context, c *cluster.Client) error {
 			return fmt.Errorf("node %d cannot replace itself: use a node ID that the store has never had", id)
 		}
 	}
-	for _, m := range s.add {
-		if at := indexOfMember(members, m.ID); at >= 0 {
-			m.Zone = cmp.Or(m.Zone, members[at].Zone)
-			members[at] = m
-		} else {
-			members = append(members, m)
-		}
-	}
-	err = c.Change(ctx, slices.DeleteFunc(members, func(m cluster.Member) bool { return slices.Contains(s.remove, m.ID) })...)
+	err = c.Edit(ctx, s.add, s.remove)
 	switch {
 	case errors.Is(err, replicated.ErrMembers) && len(s.add) == 0:
 		return fmt.Errorf("%w; to replace a node, use tenet node add --replace", err)

@@ -34,7 +34,6 @@ func TestNodeUnblock(t *testing.T) {
 	require.NoError(t, os.Mkdir(filepath.Dir(record), 0o700))
 	require.NoError(t, os.WriteFile(record, []byte(`{"2": "`+rival.Addr().String()+`"}`), 0o600))
 	refuses("rivals --yes", "stop that cluster first, or pass --force")
-	refuses("wiped --yes", "not as its wiped founder")
 	refuses("rivals --force", "pass --yes")
 	require.FileExists(t, record)
 

@@ -17,9 +17,13 @@ import (
 
 // arguments are those of an operator's call.
 type arguments struct {
-	Members []Member         `json:",omitempty"`
-	Key     []byte           `json:",omitempty"`
-	Nodes   []machine.NodeID `json:",omitempty"`
+	Members []Member `json:",omitempty"`
+	// Add and Remove say how Members differs from the members that the caller has seen. A node of
+	// release 7 ignores them.
+	Add    []Member         `json:",omitempty"`
+	Remove []machine.NodeID `json:",omitempty"`
+	Key    []byte           `json:",omitempty"`
+	Nodes  []machine.NodeID `json:",omitempty"`
 	// Serial is that of the caller's plan.
 	Serial uint64 `json:",omitempty"`
 }
@@ -62,7 +66,11 @@ func (s *Store) serveOperator(ctx context.Context, kind byte, r *wire.Reader) ([
 		if !isMember(a.Members, s.id) {
 			return nil, elsewhere(fmt.Errorf("node %d cannot remove itself, and no node that stays responds", s.id))
 		}
-		err = s.Change(ctx, a.Members...)
+		if len(a.Add)+len(a.Remove) > 0 {
+			err = s.Edit(ctx, a.Add, a.Remove)
+		} else {
+			err = s.Change(ctx, a.Members...)
+		}
 	case callHasLeft:
 		if !slices.Contains(a.Nodes, s.id) { // a replacement may have the same address
 			return nil, fmt.Errorf("this is node %d", s.id)
@@ -135,12 +143,25 @@ func (c *Client) Members(ctx context.Context) (members []Member, err error) {
 }
 
 // Change calls [Store.Change] on a node that remains a member. With TLS.Roles,
-// Change, Split, Merge, Move and Backup need an administrator's certificate.
+// Change, Edit, Split, Merge, Move and Backup need an administrator's certificate.
 func (c *Client) Change(ctx context.Context, members ...Member) error {
 	if len(members) == 0 {
 		return fmt.Errorf("cluster: change membership: %w: no member would be left", replicated.ErrMembers)
 	}
 	return c.operate(ctx, callChange, arguments{Members: members})
+}
+
+// Edit calls [Store.Edit] on a node that remains a member.
+func (c *Client) Edit(ctx context.Context, add []Member, remove []machine.NodeID) error {
+	members, err := c.Members(ctx)
+	if err != nil {
+		return outcome.NotApplied(err)
+	}
+	members = edit(add, remove)(members)
+	if len(members) == 0 {
+		return fmt.Errorf("cluster: change membership: %w: no member would be left", replicated.ErrMembers)
+	}
+	return c.operate(ctx, callChange, arguments{Members: members, Add: add, Remove: remove})
 }
 
 // Split calls [shard.Store.Split] on a node.

@@ -25,9 +25,7 @@ func TestANodeWithACorruptDiskIsReplaced(t *testing.T) {
 			}
 			time.Sleep(2 * time.Second)
 			w.crash(3)
-			require.NoError(t, replicated.Repair(w.config(3).Config))
-			_, err := Start(ctx, w.config(3))
-			require.ErrorContains(t, err, "tenet node add --replace")
+			require.ErrorContains(t, replicated.Repair(w.config(3).Config), "replace it in each service")
 			w.start(4)
 			members, err := c.Members(ctx) // the client leaves the dead node
 			require.NoError(t, err)

@@ -31,7 +31,9 @@ func (s *Store) replaceDead(ctx context.Context, p plan) {
 			return is && s.rt.Since(since) >= s.deadAfter
 		})
 		// A node cannot hand off its old data while an owner is dead, but may be its only spare.
-		needsSpare := len(dead) > 0 && len(alive) < s.replicas
+		// The death of a member never lowers the number of copies.
+		replicas := s.eventualQuorums(len(next.Ring) + len(p.Dead)).Replicas
+		needsSpare := len(dead) > 0 && len(alive) < replicas
 		absent, returned := partition(p.Dead, func(id machine.NodeID) bool {
 			running, empty := s.probe(ctx, id)
 			return slices.Contains(s.memberIDs(), id) && (empty || running && needsSpare)
@@ -39,7 +41,7 @@ func (s *Store) replaceDead(ctx context.Context, p plan) {
 		switch {
 		case len(returned) > 0:
 			next.Ring, next.Dead = slices.Concat(next.Ring, returned), absent
-		case len(dead) > 0 && len(alive) >= s.replicas && status.Unavailable == 0: // only an operator gives up a quorum
+		case len(dead) > 0 && len(alive) >= replicas && status.Unavailable == 0: // only an operator gives up a quorum
 			next.Ring, next.Dead = alive, slices.Concat(p.Dead, dead)
 		default:
 			continue

@@ -57,7 +57,7 @@ func TestAFirstStartThatAServiceRefusesCanBeCorrected(t *testing.T) {
 		},
 		"LogBytes": func(s *replicated.Server) error { return failure(causal.Start(s.Host(), causal.Config{LogBytes: -1})) },
 		"ReadQuorum": func(s *replicated.Server) error {
-			return failure(eventual.Start(s.Host(), eventual.Config{ReadQuorum: 2}))
+			return failure(eventual.Start(s.Host(), eventual.Config{ReadQuorum: 4}))
 		},
 		"split": func(s *replicated.Server) error {
 			return failure(shard.Start(ctx, s, shard.Config{Splits: []string{"b", "a"}}))

@@ -36,8 +36,7 @@ func (s *Store) checkMember() error {
 }
 
 // fence returns an error if the other nodes might never get this node's next write.
-// A new node passes its writes on once it is added, unless it has a name: then it may
-// erase its data first.
+// That includes a new node, which may never be added.
 func (s *Store) fence(ctx context.Context) error {
 	if s.eventual.InRing() {
 		return nil
@@ -48,10 +47,8 @@ func (s *Store) fence(ctx context.Context) error {
 		return err
 	case slices.Contains(p.Leaving, s.id) || inRing(status.Previous, s.id) && !inRing(status.Nodes, s.id):
 		return s.errOutside()
-	case s.named != nil:
-		return s.checkMember()
 	}
-	return nil
+	return s.checkMember()
 }
 
 // fencedWeak acknowledges only the writes that a removal of this node hands over.

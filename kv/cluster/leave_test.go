@@ -58,7 +58,7 @@ func TestChangeOnARemovedNodeReportsTheRemoval(t *testing.T) {
 	})
 }
 
-func TestANewNodeKeepsTheWritesOfItsOwnProcessUntilItIsAdded(t *testing.T) {
+func TestANewNodeRefusesWritesUntilItIsAdded(t *testing.T) {
 	configure := func(c *Config) {
 		small(c)
 		c.Eventual.Sloppy, c.Eventual.WriteQuorum = true, 1
@@ -67,17 +67,18 @@ func TestANewNodeKeepsTheWritesOfItsOwnProcessUntilItIsAdded(t *testing.T) {
 		ctx, levels := within(t, time.Minute), []kv.Consistency{kv.Causal, kv.Eventual}
 		w.start(4)
 		w.net.Isolate(name(4))
-		until(t, "node 4 writes by itself", func() bool {
+		until(t, "node 4 could write by itself", func() bool {
 			status, err := w.at(4).eventual.Status(ctx)
 			return err == nil && len(status.Suspects) == firstNodes
 		})
 		for _, level := range levels {
-			require.NoError(t, w.at(4).Weak(level).Write(ctx, kv.Write{Key: "k", Value: "early"}))
+			require.ErrorIs(t, w.at(4).Weak(level).Write(ctx, kv.Write{Key: "k", Value: "early"}), replicated.ErrNotApplied)
 		}
 		require.Error(t, w.at(4).Ready(ctx))
 		w.net.Rejoin(name(4))
 		require.NoError(t, w.at(1).Change(ctx, members(1, 2, 3, 4)...))
 		for _, level := range levels {
+			require.NoError(t, w.at(4).Weak(level).Write(ctx, kv.Write{Key: "k", Value: "as a member"}))
 			until(t, "the write arrives: "+level.String(), func() bool { return len(siblings(ctx, t, w.at(1), level, "k")) == 1 })
 		}
 	})

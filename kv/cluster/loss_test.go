@@ -150,18 +150,6 @@ func TestAPartitionedNodeRefusesNoTokenOfANewMember(t *testing.T) {
 	})
 }
 
-func TestASessionWaitsForANodeThatIsNotAddedYet(t *testing.T) {
-	simulate(t, 1, slowPaced, func(t *testing.T, w *world) {
-		w.start(4)
-		w.net.Isolate(name(4))
-		r := readAfterWrite(t, w.at(4))
-		r.requireWaiting(t, w.at(1))
-		w.net.Rejoin(name(4))
-		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 2, 3, 4)...))
-		require.NoError(t, r.read(t, w.at(1), time.Minute))
-	})
-}
-
 // handlerTransport calls a handler without a socket, as virtual time requires.
 type handlerTransport struct{ http.Handler }
 

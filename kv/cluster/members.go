@@ -62,6 +62,12 @@ func (s *Store) Change(ctx context.Context, members ...Member) error {
 	return s.change(ctx, func([]Member) []Member { return slices.Clone(members) }, byOperator)
 }
 
+// Edit is like [Store.Change], but names only the nodes that it adds and removes. So concurrent
+// calls do not undo each other. A member that is added again gets its new address or zone.
+func (s *Store) Edit(ctx context.Context, add []Member, remove []machine.NodeID) error {
+	return s.change(ctx, edit(slices.Clone(add), slices.Clone(remove)), byOperator)
+}
+
 // edit returns a revision that is relative to the members, or to the target of the
 // change in progress. So it is idempotent, and concurrent edits all take effect.
 func edit(add []Member, remove []machine.NodeID) revision {
@@ -143,7 +149,7 @@ func (s *Store) propose(ctx context.Context, revise revision, allow policy) (p p
 		return p, false, fmt.Errorf("%w: %w", replicated.ErrMembers, err)
 	}
 	changed = !slices.Equal(p.Members, members) || p.Awaited != awaited
-	p.retarget(s.memberIDs(), members, s.replicas)
+	p.retarget(s.memberIDs(), members, s.eventualQuorums(len(members)).Replicas)
 	return p, changed, s.checkFactor(ctx, len(members))
 }
 
@@ -259,10 +265,10 @@ func (s *Store) check(members []Member) error {
 			return fmt.Errorf("the address of node %d is %q, expected host:port", m.ID, m.Address)
 		}
 	}
-	if len(members) < s.replicas {
-		return fmt.Errorf("got %d members, expected at least %d, the number of replicas of an eventual key", len(members), s.replicas)
+	if len(members) < s.fewestMembers {
+		return fmt.Errorf("got %d members, expected at least %d, the number of replicas of an eventual key", len(members), s.fewestMembers)
 	}
-	_, err := ring.New(ring.Config{Nodes: ringOf(members), Replicas: s.replicas, Partitions: 1})
+	_, err := ring.New(ring.Config{Nodes: ringOf(members), Replicas: s.fewestMembers, Partitions: 1})
 	return err
 }
 

@@ -81,7 +81,7 @@ func TestAnAdditionCanBeUndoneInAStoreWithFewerNodesThanItsFactor(t *testing.T) 
 func TestMistakesAreRefused(t *testing.T) {
 	simulate(t, 1, small, func(t *testing.T, w *world) {
 		for says, mistake := range map[string]func(*Config){
-			"ReadQuorum": func(c *Config) { c.Eventual.ReadQuorum = 2 },
+			"ReadQuorum": func(c *Config) { c.Eventual.ReadQuorum = 4 },
 			"Heartbeat":  func(c *Config) { c.Eventual.Heartbeat = -100 },
 			"TxnTimeout": func(c *Config) { c.TxnTimeout = 2 },
 			"split":      func(c *Config) { c.Splits = []string{"b", "a"} },

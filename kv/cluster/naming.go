@@ -55,7 +55,7 @@ func (n *named) View() roster.View {
 	v.Joining = !n.admitted.Load() && !v.Removed && n.server.Host().Identity().Joined()
 	v.Leader, _ = n.first.Leader()
 	v.Gone = p.gone()
-	v.MinSize = max(n.replicas, n.shards.Layout().ReplicationFactor)
+	v.MinSize = max(n.fewestMembers, n.shards.Layout().ReplicationFactor)
 	zones := zonesOf(p.Ring, p.Dead)
 	for _, m := range p.Members {
 		known, _ := replog.Find(present, m.ID)
@@ -127,7 +127,7 @@ func (n *named) Take(ctx context.Context, step roster.Step) error {
 	}
 	return n.change(ctx, edit(add, append(slices.Clone(step.Remove), step.Retire)), func(p *plan, before []Member) error {
 		// With few copies or large quorums, eventual keys may have no quorum without the leaving node.
-		if step.Retire != 0 && n.quorum == n.replicas {
+		if q := n.eventualQuorums(len(before)); step.Retire != 0 && max(q.Read, q.Write) == q.Replicas {
 			p.Awaited = step.Retire
 		}
 		return n.checkStep(ctx, step, p.Members != nil, before)

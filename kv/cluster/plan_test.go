@@ -108,14 +108,14 @@ func TestConcurrentEditsAllTakeEffect(t *testing.T) {
 		ctx, done := within(t, 2*time.Minute), make(chan error)
 		for range 2 { // the second time changes nothing
 			go func() {
-				done <- w.at(1).change(ctx, edit([]Member{{ID: successor, Address: address(5)}}, []machine.NodeID{5}), byOperator)
+				done <- w.at(1).Edit(ctx, []Member{{ID: successor, Address: address(5)}}, []machine.NodeID{5})
 			}()
-			require.NoError(t, w.at(2).change(ctx, edit(nil, []machine.NodeID{4}), byOperator))
+			require.NoError(t, w.at(2).Edit(ctx, nil, []machine.NodeID{4}))
 			require.NoError(t, <-done)
 			require.Equal(t, []machine.NodeID{1, 2, 3, successor}, w.at(1).memberIDs())
 		}
 		w.filled(successor, 1)
-		require.ErrorIs(t, w.at(1).change(ctx, edit(members(4), nil), byOperator), replicated.ErrMembers)
+		require.ErrorIs(t, w.at(1).Edit(ctx, members(4), nil), replicated.ErrMembers)
 	})
 }
 

@@ -17,7 +17,6 @@ import (
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	eventualcore "github.com/tenet-go/tenet/kv/eventual"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
-	"github.com/tenet-go/tenet/kv/ring"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
@@ -65,8 +64,8 @@ type Store struct {
 	causal   *causal.Store
 	eventual *eventual.Store
 	placed   bool // this node has a ReplicationFactor
-	replicas int  // of an eventual key
-	quorum   int  // the larger of its two quorums
+	// fewestMembers is the number of copies with which the eventual keys began.
+	fewestMembers int
 
 	id           machine.NodeID
 	zone, region string
@@ -214,14 +213,18 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 	if err != nil {
 		return err
 	}
-	s.replicas = cmp.Or(c.Eventual.Replicas, min(ring.DefaultReplicas, cmp.Or(len(c.Eventual.Nodes), len(h.Identity().Nodes))))
-	s.quorum = max(cmp.Or(c.Eventual.ReadQuorum, s.replicas/2+1), cmp.Or(c.Eventual.WriteQuorum, s.replicas/2+1))
+	s.fewestMembers = s.eventualQuorums(0).Replicas
 	s.placed, s.deadAfter = c.ReplicationFactor > 0, c.ReplaceDead
 	if s.placed || s.named != nil {
 		s.deadAfter = cmp.Or(c.ReplaceDead, shard.DefaultDeadAfter)
 	}
 	s.shards, err = shard.Start(ctx, s.server, shard.Config{Splits: c.Splits, Timeout: c.TxnTimeout, Placement: c.placement()})
 	return err
+}
+
+// eventualQuorums returns those of the eventual keys in a store of that many members.
+func (s *Store) eventualQuorums(members int) eventualcore.Quorums {
+	return s.eventual.QuorumsFor(private.Key{}, members)
 }
 
 // Txn runs f as a strictly serializable transaction on the strong keys of any

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -114,7 +115,9 @@ func TestAFailedStartSaysWhyAndLeavesTheFolderFree(t *testing.T) {
 		w.start(1)
 		require.NoError(t, w.at(1).Close(t.Context()))
 
-		require.NoError(t, replicated.Repair(w.config(1).Config))
+		// Release 7 has repaired such a node.
+		noRecords := func(host.Identity) ([]machine.Record, error) { return nil, nil }
+		require.NoError(t, host.Repair(host.Config{Folder: w.config(1).Folder}, noRecords))
 		_, err := Start(t.Context(), w.config(1))
 		require.ErrorContains(t, err, "replace it with a node that has a new ID")
 	})

@@ -35,7 +35,9 @@ func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	case tagDropped:
 		record = Dropped{r.partition()}
 	case tagAdopted:
-		record = Adopted{r.ring(), list(r, "the number of partitions", 1, r.partition)}
+		record = Adopted{Ring: r.ring(), Waiting: r.partitions()}
+	case tagAdoptedResized:
+		record = Adopted{Ring: r.resizedRing(), Waiting: r.partitions(), Giving: r.partitions()}
 	default:
 		r.Fail("the tag is %d, expected %d to %d", tag, tagUpdate, tagAdopted)
 	}
@@ -97,6 +99,8 @@ func (r reader) message() Message {
 		return Done{r.sweep()}
 	case tagRing:
 		return r.ring()
+	case tagResizedRing:
+		return r.resizedRing()
 	default:
 		r.Fail("the tag of a message is %d, expected %d to %d", tag, tagPut, tagRing)
 		return nil
@@ -124,9 +128,20 @@ func (r reader) ring() Ring {
 	}
 	return Ring{
 		r.AtMost("the version", math.MaxInt64), int(r.AtMost("the number of replicas", ring.MaxNodes)), int(r.AtMost("the number of partitions", ring.MaxPartitions)),
-		list(r, "the number of nodes", 2, node), list(r, "the number of previous nodes", 2, node),
+		list(r, "the number of nodes", 2, node), list(r, "the number of previous nodes", 2, node), 0,
 	}
 }
+
+func (r reader) resizedRing() Ring {
+	resized := r.ring()
+	resized.OtherReplicas = int(r.AtMost("the previous number of replicas", ring.MaxNodes))
+	if resized.OtherReplicas == 0 || resized.OtherReplicas == resized.Replicas {
+		r.Fail("the previous number of replicas is %d, expected another than 0 and %d", resized.OtherReplicas, resized.Replicas)
+	}
+	return resized
+}
+
+func (r reader) partitions() []int { return list(r, "the number of partitions", 1, r.partition) }
 
 func (r reader) count() uint64 {
 	n := r.AtMost("the count of a write", clock.MaxCount)

@@ -29,6 +29,9 @@ const (
 	tagCancel
 	tagCongestion
 	tagSalvage
+	// These are for a ring with OtherReplicas.
+	tagResizedRing
+	tagAdoptedResized
 )
 
 func appendTime(b []byte, t clock.Timestamp) []byte {
@@ -66,7 +69,11 @@ func (d Dropped) AppendTo(b []byte) []byte {
 
 // AppendTo appends the canonical encoding to b.
 func (a Adopted) AppendTo(b []byte) []byte {
-	return wire.AppendUintList(a.Ring.appendTo(append(b, tagAdopted)), a.Waiting)
+	if a.Ring.OtherReplicas == 0 {
+		return wire.AppendUintList(a.Ring.appendTo(append(b, tagAdopted)), a.Waiting)
+	}
+	b = a.Ring.appendResized(append(b, tagAdoptedResized))
+	return wire.AppendUintList(wire.AppendUintList(b, a.Waiting), a.Giving)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -119,7 +126,16 @@ func (m Page) AppendTo(b []byte) []byte {
 func (m Done) AppendTo(b []byte) []byte { return m.Sweep.appendTo(append(b, tagDone)) }
 
 // AppendTo appends the canonical encoding to b.
-func (r Ring) AppendTo(b []byte) []byte { return r.appendTo(append(b, tagRing)) }
+func (r Ring) AppendTo(b []byte) []byte {
+	if r.OtherReplicas == 0 {
+		return r.appendTo(append(b, tagRing))
+	}
+	return r.appendResized(append(b, tagResizedRing))
+}
+
+func (r Ring) appendResized(b []byte) []byte {
+	return wire.AppendUints(r.appendTo(b), uint64(r.OtherReplicas))
+}
 
 func (r Ring) appendTo(b []byte) []byte {
 	return appendNodes(appendNodes(wire.AppendUints(b, r.Version, uint64(r.Replicas), uint64(r.Partitions)), r.Nodes), r.Previous)
@@ -137,7 +153,13 @@ func (w Write) AppendTo(b []byte) []byte {
 }
 
 // AppendTo appends the canonical encoding to b.
-func (c Change) AppendTo(b []byte) []byte { return appendNodes(append(b, tagChange), c.Nodes) }
+func (c Change) AppendTo(b []byte) []byte {
+	b = appendNodes(append(b, tagChange), c.Nodes)
+	if c.Replicas == 0 { // saved schedules have this form
+		return b
+	}
+	return wire.AppendUints(b, uint64(c.Replicas))
+}
 
 // AppendTo appends the canonical encoding to b.
 func (Cancel) AppendTo(b []byte) []byte { return append(b, tagCancel) }

@@ -66,7 +66,11 @@ func (n *Node) taken(from machine.NodeID, p int) bool {
 		return false
 	}
 	move := &n.moves[p]
-	if move.Sources = with(move.Sources, from); len(move.Sources) < n.protocol.Sources() {
+	move.Sources = with(move.Sources, from)
+	if n.data.parts[p].giving {
+		move.Sources = with(move.Sources, n.id)
+	}
+	if len(move.Sources) < n.data.view.sources {
 		return false
 	}
 	move.Sources = nil

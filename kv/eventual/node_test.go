@@ -202,8 +202,8 @@ func TestStorageRefusesWhatCannotFollow(t *testing.T) {
 }
 
 func TestConfigurations(t *testing.T) {
-	_, err := eventual.NewProtocol(eventual.Config{Nodes: members(1, 1), ReadQuorum: 3, WriteQuorum: -1, Interval: -1, PageKeys: -1})
-	for _, want := range []string{"ring", "ReadQuorum is 3", "WriteQuorum is -1", "Interval is -1ns", "PageKeys is -1"} {
+	_, err := eventual.NewProtocol(eventual.Config{Nodes: members(1, 1), ReadQuorum: 4, WriteQuorum: -1, Interval: -1, PageKeys: -1})
+	for _, want := range []string{"ring", "ReadQuorum is 4", "WriteQuorum is -1", "Interval is -1ns", "PageKeys is -1"} {
 		require.ErrorContains(t, err, want)
 	}
 	p, err := eventual.NewProtocol(eventual.Config{Nodes: members(1, 2, 3, 4)})

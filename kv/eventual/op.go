@@ -33,7 +33,11 @@ type (
 	}
 	// Change installs the next ring. Submit at most one per ring version. If a
 	// remaining node is waiting for a partition, its next owners may need a Salvage.
-	Change struct{ Nodes []ring.Node }
+	Change struct {
+		Nodes []ring.Node
+		// Replicas is the N of that ring, such as Protocol.ReplicasFor returns. 0 keeps it.
+		Replicas int
+	}
 	// Cancel fails the pending request that has the same ID.
 	Cancel struct{}
 )
@@ -86,7 +90,7 @@ func (n *Node) Check(op machine.Op) error {
 	case Write:
 		_, _, err = n.written(&op)
 	case Change:
-		_, err = n.successor(op.Nodes)
+		_, err = n.successor(op)
 	default:
 		err = fmt.Errorf("a %T is not a read, a write or a change", op)
 	}

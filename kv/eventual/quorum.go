@@ -95,7 +95,7 @@ func (n *Node) read(id machine.RequestID, op Read) machine.Action {
 	}
 	p := n.data.view.now.Partition(op.Key)
 	r := &Request{ID: id, Phase: Reading, Entry: Entry{Key: op.Key}, Asked: n.owners(p), partition: p}
-	if c := &n.protocol.config; c.Sloppy && n.trusted(p, op.Suspects) < c.ReadQuorum {
+	if n.protocol.config.Sloppy && n.trusted(p, op.Suspects) < n.data.view.quorums.Read {
 		for _, standIn := range n.standIns(p, op.Suspects) {
 			r.Asked = with(r.Asked, standIn)
 		}
@@ -105,7 +105,7 @@ func (n *Node) read(id machine.RequestID, op Read) machine.Action {
 		r.hear(n.id, n.data.parts[p].get(op.Key))
 	}
 	n.begin(r)
-	if len(r.Heard) < n.protocol.config.ReadQuorum {
+	if len(r.Heard) < n.data.view.quorums.Read {
 		n.askAll(r)
 	}
 	n.progress(r)
@@ -221,8 +221,8 @@ func (r *Request) hear(from machine.NodeID, e Entry) {
 // only when a read quorum has its result; otherwise the next read could miss
 // it.
 func (n *Node) progress(r *Request) {
-	c := &n.protocol.config
-	if r.Phase == Reading && len(r.Heard) >= c.ReadQuorum && len(r.Have) < c.ReadQuorum {
+	q := &n.data.view.quorums
+	if r.Phase == Reading && len(r.Heard) >= q.Read && len(r.Have) < q.Read {
 		r.Phase, r.Heard = Repairing, nil
 		if slices.Contains(r.Asked, n.id) && !slices.Contains(r.Have, n.id) {
 			n.merge(n.data.view.now.Partition(r.Entry.Key), r.Entry)
@@ -231,9 +231,9 @@ func (n *Node) progress(r *Request) {
 		n.askAll(r)
 	}
 	switch {
-	case r.Phase == Writing && len(r.Have) >= c.WriteQuorum:
+	case r.Phase == Writing && len(r.Have) >= q.Write:
 		n.finish(r, Answer{})
-	case r.Phase != Writing && len(r.Have) >= c.ReadQuorum:
+	case r.Phase != Writing && len(r.Have) >= q.Read:
 		n.finish(r, Answer{Entry: r.Entry})
 	}
 }

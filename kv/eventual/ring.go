@@ -1,6 +1,7 @@
 package eventual
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -17,7 +18,13 @@ type Ring struct {
 	// Previous lists the nodes of the preceding version, or is nil for the
 	// initial ring.
 	Nodes, Previous []ring.Node
+	// OtherReplicas is the N of the preceding version if that differs, and otherwise 0. Release 7
+	// cannot decode a ring in which it is set.
+	OtherReplicas int
 }
+
+// PreviousReplicas returns the N of the preceding version.
+func (r Ring) PreviousReplicas() int { return cmp.Or(r.OtherReplicas, r.Replicas) }
 
 // Epoch identifies a ring. Nodes exchange data only if their epochs match.
 type Epoch struct{ Version, Fingerprint uint64 }
@@ -27,24 +34,27 @@ func (e Epoch) String() string { return fmt.Sprintf("ring %d.%x", e.Version, e.F
 // view is a ring and what follows from it. It never changes.
 type view struct {
 	Ring
-	epoch       Epoch
+	epoch   Epoch
+	quorums Quorums
+	// sources is the Quorums.Sources of the preceding ring.
+	sources     int
 	now, before Placement        // before is now in the first ring
 	nodes       []machine.NodeID // of both, in order
 }
 
 func (p *Protocol) view(r Ring) (*view, error) {
 	c := &p.config
-	if r.Replicas != c.Replicas || r.Partitions != c.Partitions {
+	if r.Replicas < c.Replicas || r.Replicas > p.target || r.Partitions != c.Partitions {
 		return nil, fmt.Errorf("the ring has %d replicas and %d partitions, expected %d and %d as in the configuration: they cannot be changed",
-			r.Replicas, r.Partitions, c.Replicas, c.Partitions)
+			r.Replicas, r.Partitions, p.ReplicasFor(len(r.Nodes)), c.Partitions)
 	}
-	v := &view{Ring: r}
+	v := &view{Ring: r, quorums: p.Quorums(r.Replicas), sources: p.Quorums(r.PreviousReplicas()).Sources}
 	var err error
 	if v.now, err = c.Place(ring.Config{Nodes: r.Nodes, Replicas: r.Replicas, Partitions: r.Partitions}); err != nil {
 		return nil, err
 	}
 	if v.before = v.now; r.Version > 0 {
-		if v.before, err = c.Place(ring.Config{Nodes: r.Previous, Replicas: r.Replicas, Partitions: r.Partitions}); err != nil {
+		if v.before, err = c.Place(ring.Config{Nodes: r.Previous, Replicas: r.PreviousReplicas(), Partitions: r.Partitions}); err != nil {
 			return nil, err
 		}
 	}
@@ -82,15 +92,19 @@ func (n *Node) HasLeft() bool {
 }
 
 // successor returns the ring that follows the node's.
-func (n *Node) successor(nodes []ring.Node) (*view, error) {
+func (n *Node) successor(op Change) (*view, error) {
 	v := n.data.view
-	return n.protocol.view(Ring{v.Version + 1, v.Replicas, v.Partitions, slices.Clone(nodes), v.Nodes})
+	next := Ring{Version: v.Version + 1, Replicas: cmp.Or(op.Replicas, v.Replicas), Partitions: v.Partitions, Nodes: slices.Clone(op.Nodes), Previous: v.Nodes}
+	if next.Replicas != v.Replicas {
+		next.OtherReplicas = v.Replicas
+	}
+	return n.protocol.view(next)
 }
 
 // change begins the next ring, and tells all nodes (action Change in
 // spec/eventual/Eventual.tla).
 func (n *Node) change(id machine.RequestID, op Change) machine.Action {
-	next, err := n.successor(op.Nodes)
+	next, err := n.successor(op)
 	if err != nil {
 		return ""
 	}
@@ -131,18 +145,25 @@ func (n *Node) handleOutdated(from machine.NodeID) machine.Action {
 func (n *Node) adopt(next *view) {
 	last := n.data.view
 	follows := next.Version == last.Version+1 && next.before.Fingerprint() == last.epoch.Fingerprint
+	// With a smaller N, the owners that stay may be just those that lack a write. They have to
+	// copy too, unless each single owner has had all writes.
+	allCopy := next.Replicas < last.Replicas && next.sources > 1
 	record := Adopted{Ring: next.Ring}
 	for p := range n.data.parts {
 		complete := follows && last.owns(n.id, p) && !n.data.parts[p].waiting
-		if !complete && (next.owns(n.id, p) || next.owned(n.id, p)) {
+		switch {
+		case !complete && (next.owns(n.id, p) || next.owned(n.id, p)):
 			record.Waiting = append(record.Waiting, p)
+		case allCopy && next.owns(n.id, p):
+			record.Waiting = append(record.Waiting, p)
+			record.Giving = append(record.Giving, p)
 		}
 	}
 	for len(n.requests) > 0 {
 		n.finish(n.requests[0], Answer{Failed: true})
 	}
 	n.setTimers(true)
-	n.data.adopt(next, record.Waiting)
+	n.data.adopt(next, record)
 	n.burst.records = append(n.burst.records, record)
 	n.changeAll()
 	n.setTimers(false)

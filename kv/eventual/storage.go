@@ -33,6 +33,9 @@ type (
 		// Waiting lists the partitions that the node owns, or owned in the previous
 		// ring, but for which it may lack acknowledged writes.
 		Waiting []int
+		// Giving lists those of them for which the node is a source all the same, because it had
+		// them in the previous ring. There are none unless N has become smaller.
+		Giving []int
 	}
 )
 
@@ -52,7 +55,12 @@ type partition struct {
 	// count is how many writes the node has made. It outlives the data.
 	count   uint64
 	waiting bool
+	// giving is from Adopted.Giving, and matters only while the node is waiting.
+	giving bool
 }
+
+// isSource reports whether new owners may copy the partition from this node.
+func (p *partition) isSource() bool { return !p.waiting || p.giving }
 
 // get returns all that is known of a key.
 func (p *partition) get(key string) Entry { return p.tree.get(key).knowing(p.covered) }
@@ -71,6 +79,7 @@ func (p *partition) update(u *Update) {
 	}
 	p.count = max(p.count, u.Count)
 	p.waiting = p.waiting && !u.Joined
+	p.giving = p.giving && p.waiting
 }
 
 func (p *partition) drop() { p.tree, p.covered = tree{}, Dots{} }
@@ -107,10 +116,10 @@ func (s *Storage) Add(r machine.Record) error {
 		if err != nil {
 			return fmt.Errorf("eventual: %w", err)
 		}
-		if err := s.check(r.Waiting...); err != nil {
+		if err := s.check(slices.Concat(r.Waiting, r.Giving)...); err != nil {
 			return err
 		}
-		s.adopt(next, r.Waiting)
+		s.adopt(next, r)
 	default:
 		return fmt.Errorf("eventual: a %T is not a record of the store", r)
 	}
@@ -126,13 +135,16 @@ func (s *Storage) check(partitions ...int) error {
 	return nil
 }
 
-func (s *Storage) adopt(next *view, waiting []int) {
+func (s *Storage) adopt(next *view, r Adopted) {
 	s.view, s.placed = next, true
 	for p := range s.parts {
-		s.parts[p].waiting = false
+		s.parts[p].waiting, s.parts[p].giving = false, false
 	}
-	for _, p := range waiting {
+	for _, p := range r.Waiting {
 		s.parts[p].waiting = true
+	}
+	for _, p := range r.Giving {
+		s.parts[p].giving = s.parts[p].waiting
 	}
 }
 
@@ -148,6 +160,9 @@ func (s *Storage) Records() []machine.Record {
 		part := &s.parts[p]
 		if part.waiting {
 			adopted.Waiting = append(adopted.Waiting, p)
+		}
+		if part.giving {
+			adopted.Giving = append(adopted.Giving, p)
 		}
 		u, size := Update{Partition: p, Count: part.count, Covered: part.covered}, 0
 		part.tree.walk(0, 0, func(it *item) bool {
@@ -182,6 +197,9 @@ func (s *Storage) AppendTo(b []byte) []byte {
 	b = wire.AppendBool(s.view.AppendTo(b), s.placed)
 	for p := range s.parts {
 		part := &s.parts[p]
+		if s.view.OtherReplicas != 0 {
+			b = wire.AppendBool(b, part.giving)
+		}
 		b = wire.AppendUints(part.covered.AppendTo(wire.AppendBool(b, part.waiting)), part.count, uint64(part.tree.keys))
 		part.tree.walk(0, 0, func(it *item) bool {
 			b = it.AppendTo(b)
@@ -193,6 +211,9 @@ func (s *Storage) AppendTo(b []byte) []byte {
 
 // Ring returns the node's ring.
 func (s *Storage) Ring() Ring { return s.view.Ring }
+
+// Quorums returns those of the node's ring.
+func (s *Storage) Quorums() Quorums { return s.view.quorums }
 
 // Epoch returns the epoch of the node's ring.
 func (s *Storage) Epoch() Epoch { return s.view.epoch }
@@ -221,6 +242,9 @@ func (s *Storage) Count(partition int) uint64 { return s.parts[partition].count 
 // Waiting reports whether a partition was in Adopted.Waiting and has not been
 // joined since.
 func (s *Storage) Waiting(partition int) bool { return s.parts[partition].waiting }
+
+// Giving reports whether a partition is Waiting, and was in Adopted.Giving.
+func (s *Storage) Giving(partition int) bool { return s.parts[partition].giving }
 
 // Scan calls visit for each existing key of a partition, starting at position
 // from (0 for the beginning). It examines about limit entries and returns the

@@ -109,10 +109,10 @@ func (n *Node) covering(p int, more Dots) Dots {
 }
 
 // handlePull responds with the entries of a range or the sums of its children.
-// A node that is waiting for a partition cannot be its source (action
+// A node that is waiting for a partition cannot be its source, unless it is Giving (action
 // HandlePull in spec/eventual/Eventual.tla).
 func (n *Node) handlePull(from machine.NodeID, m Pull) machine.Action {
-	if p := m.Sweep.Partition; n.data.check(p) != nil || m.Sweep.Purpose >= Join && n.data.parts[p].waiting {
+	if p := m.Sweep.Partition; n.data.check(p) != nil || m.Sweep.Purpose >= Join && !n.data.parts[p].isSource() {
 		return ""
 	}
 	n.give(from, m)

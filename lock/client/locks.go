@@ -26,10 +26,12 @@ type Config struct {
 	// at least 1-Drift seconds. Drift must be at most 0.5. Zero means 0.01, which
 	// is 20 times the maximum frequency error under NTP.
 	Drift float64
-	// LongestTTL makes tenet.StartLocks wait this long before it starts a node on
-	// an empty data directory. Set it on all nodes to the longest TTL of any client.
-	// A cluster that has lost all its disks then grants no lock that an earlier
-	// holder still relies on. 0 means no wait. [New] only validates it.
+	// LongestTTL is for tenet.StartLocks, and must be the same on all nodes. [New] only
+	// validates it.
+	//
+	// No client may have a longer TTL, and a restored or recovered cluster serves nothing for
+	// that long. For both, it counts as at least [DefaultLongestTTL]. Unless it is 0, a node on
+	// an empty data directory also waits that long before it starts.
 	LongestTTL time.Duration
 
 	clock clock

@@ -22,7 +22,15 @@ func TestMain(m *testing.M) {
 // cluster runs a lock service of three nodes in virtual time.
 func cluster(t *testing.T, f func(*testing.T, *replicatedtest.Cluster)) {
 	t.Helper()
-	replicatedtest.Run(t, replicatedtest.Config{App: func() rsm.StateMachine { return NewService() }}, f)
+	replicatedtest.Run(t, replicatedtest.Config{App: func() rsm.StateMachine { return newService() }}, f)
+}
+
+// newService allows the TTL of an hour, with which some tests rule out an expiry. The
+// clients of a restored one have the default TTL.
+func newService() *Service {
+	s := NewService()
+	s.LongestTTL, s.delay = time.Hour, defaultTTL
+	return s
 }
 
 // at returns a client in the process of a node.

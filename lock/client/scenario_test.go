@@ -296,7 +296,7 @@ func TestScenarioL15_TokensGrow(t *testing.T) {
 			ID: 1, Peers: replicated.Peers{1: "restored:1"}, SegmentBytes: 1 << 16, Folder: disktest.New(1).Folder(), Network: c.Network.Host("restored"),
 		}
 		require.NoError(t, replicated.Restore(restored, &backup))
-		service := NewService()
+		service := newService()
 		node, err := replicated.Start(t.Context(), service, restored)
 		require.NoError(t, err)
 		defer func() { require.NoError(t, node.Close(t.Context())) }()

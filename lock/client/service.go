@@ -3,6 +3,8 @@ package client
 import (
 	"context"
 	"io"
+	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/longpoll"
 	"github.com/tenet-go/tenet/internal/private"
@@ -32,6 +34,13 @@ type Node interface {
 // It wraps a [lock.Table] and notifies waiting clients and observers.
 type Service struct {
 	*lock.Table
+	// LongestTTL is Config.LongestTTL for a service that you start yourself. Set it before the
+	// node starts.
+	LongestTTL time.Duration
+	// origin is that of the table, for other goroutines than the node's applier.
+	origin atomic.Pointer[string]
+	// delay replaces the wait after a restore, unless it is 0.
+	delay time.Duration
 	// clock ends ticks while a lock is held.
 	clock *tick.Keeper
 	hook
@@ -88,8 +97,11 @@ func (s *Service) Apply(index uint64, command string) string {
 }
 
 // Query implements replicated.Querier. Besides the questions of [lock.Table.Query],
-// it tells a client whether the queue of a lock is too long to join.
+// it tells a client whether the queue of a lock is too long to join, and the longest TTL.
 func (s *Service) Query(question string) string {
+	if question == askLongestTTL {
+		return s.answerLongestTTL()
+	}
 	check, is := decodeQueueCheck(question)
 	if !is {
 		return s.Table.Query(question)
@@ -105,6 +117,7 @@ func (s *Service) Restore(in io.Reader) error {
 	err := s.Table.Restore(in)
 	s.watchers.restored()
 	s.meter.restored()
+	s.origin.Store(new(s.Origin()))
 	s.see()
 	return err
 }

@@ -74,6 +74,9 @@ var errAgain = errors.New("the session takes no requests")
 // open opens a session. If the response is lost, the service keeps an empty
 // session until it expires.
 func open(ctx context.Context, log Log, c Config) (*session, error) {
+	if err := checkTTL(ctx, log, c.TTL); err != nil {
+		return nil, err
+	}
 	ttl := lock.Ticks(c.TTL)
 	s := &session{rt: sched.Of(log), log: log, clock: c.clock, next: 1, lease: lock.Lease{Span: lock.Span(ttl, c.Drift)}}
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())

@@ -164,17 +164,21 @@ func (n *Node) checkChange(m Member) error {
 	return nil
 }
 
-// checkQuorum returns an error unless this node reaches half of the members. A peer
-// that has never responded does not count, although it is not unreachable yet.
+// checkQuorum returns an error unless this node reaches more than half of the members, or the
+// half with the lowest node ID. So at most one side of a partition passes. A peer that has never
+// responded does not count, although it is not unreachable yet.
 func (n *Node) checkQuorum() error {
 	var silent []machine.NodeID
+	lowest := n.self.node
 	for _, p := range n.peers {
+		lowest = min(lowest, p.node)
 		if !p.established || !p.reachable() {
 			silent = append(silent, p.node)
 		}
 	}
-	if 2*len(silent) > len(n.peers)+1 {
-		return fmt.Errorf("%w: nodes %v are a majority, and may still run: if they are dead, add new members first", ErrUnreachable, silent)
+	members := len(n.peers) + 1
+	if 2*len(silent) > members || 2*len(silent) == members && slices.Contains(silent, lowest) {
+		return fmt.Errorf("%w: nodes %v could go on by themselves, and may still run: if they are dead, add new members first", ErrUnreachable, silent)
 	}
 	return nil
 }

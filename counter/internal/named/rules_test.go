@@ -102,6 +102,14 @@ func TestARestartedMinorityCannotEvict(t *testing.T) {
 	require.ErrorIs(t, w.change(1, 2, Evicted), ErrUnreachable)
 }
 
+func TestOnlyOneOfTwoHalvesCanEvict(t *testing.T) {
+	w := newWorld(t, 2)
+	w.node(2).isolated = true
+	w.run(maxSilence)
+	require.ErrorIs(t, w.change(2, 1, Evicted), ErrUnreachable)
+	require.NoError(t, w.change(1, 2, Evicted))
+}
+
 func TestOnlyJoinersThatRespondHelpToEvict(t *testing.T) {
 	w := newWorld(t, 3)
 	w.node(2).isolated, w.node(3).isolated, w.node(4).isolated = true, true, true

@@ -34,7 +34,8 @@ func (c *Counters) RemoveMember(ctx context.Context, id machine.NodeID) error {
 }
 
 // Evict removes a dead node, whose unreplicated updates are lost. It returns once
-// that is durable on this node, which must reach at least half of the members.
+// that is durable on this node, which must reach more than half of the members, or
+// the half with the lowest node ID.
 // Never evict nodes on both sides of a partition.
 //
 // The node's rights are inherited once all remaining members have responded. If a

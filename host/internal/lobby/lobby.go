@@ -35,6 +35,9 @@ const (
 	// warnAfter is how long a node waits without a warning. Nodes that start together
 	// need less.
 	warnAfter = 3 * time.Second
+	// lateMember replaces it if the cluster only lacks a member to create itself. Somebody may be
+	// starting the nodes by hand.
+	lateMember = 15 * time.Second
 )
 
 // Config connects a Lobby to its host.
@@ -170,11 +173,19 @@ func (l *Lobby) run() {
 	for pause := minPause; l.IsWaiting() && l.sleep(pause); pause = min(2*pause, maxPause) {
 		l.attempt(c.Life.Context(), "")
 		why := l.Waiting()
-		if why != nil && why.Error() != warned && l.rt.Since(began) >= warnAfter && c.Life.Err() == nil {
+		if why != nil && why.Error() != warned && l.rt.Since(began) >= l.patience(why) && c.Life.Err() == nil {
 			warned = why.Error()
 			c.Logger.Warn(warned, "node", c.Node.ID)
 		}
 	}
+}
+
+// patience returns how long the node waits for some reason without a warning.
+func (l *Lobby) patience(why error) time.Duration {
+	if l.config.SelfCreates && !errors.Is(why, clusterid.ErrNoInit) && !errors.Is(why, errCalled) {
+		return lateMember
+	}
+	return warnAfter
 }
 
 // sleep waits for the next survey, and reports false if the host stops first.

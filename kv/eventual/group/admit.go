@@ -49,5 +49,5 @@ func (s *Store) mayLackQuorum(key string) bool {
 			ready++
 		}
 	}
-	return ready < max(s.config.ReadQuorum, s.config.WriteQuorum)
+	return ready < max(s.quorums().Read, s.quorums().Write)
 }

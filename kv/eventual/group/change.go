@@ -22,6 +22,8 @@ type Status struct {
 	// members.
 	Version uint64
 	Nodes   []ring.Node
+	// Replicas is the number of owners of each key in the ring.
+	Replicas int
 	// Previous lists the members of the ring before.
 	Previous []ring.Node
 	// Suspects lists the ring members that are suspected to be down.
@@ -56,7 +58,7 @@ func (s *Store) Status(ctx context.Context) (Status, error) {
 
 func (s *Store) status(n *eventual.Node) Status {
 	r := n.Data().Ring()
-	status := Status{Version: r.Version, Nodes: r.Nodes, Previous: r.Previous, Suspects: s.peers.view.Load().suspects}
+	status := Status{Version: r.Version, Nodes: r.Nodes, Previous: r.Previous, Replicas: r.Replicas, Suspects: s.peers.view.Load().suspects}
 	for p := range s.config.Partitions {
 		status.Entries += n.Data().Len(p)
 		if n.Joins(p) {
@@ -73,7 +75,7 @@ func (s *Store) status(n *eventual.Node) Status {
 func (s *Store) unavailable(absent []machine.NodeID) (partitions int) {
 	v := view{placement: s.peers.view.Load().placement, suspects: absent}
 	for p := range s.config.Partitions {
-		if v.trusted(v.placement.Owners(p)) < max(s.config.ReadQuorum, s.config.WriteQuorum) {
+		if v.trusted(v.placement.Owners(p)) < max(s.quorums().Read, s.quorums().Write) {
 			partitions++
 		}
 	}
@@ -125,7 +127,8 @@ func (s *Store) Change(ctx context.Context, nodes []ring.Node) error {
 }
 
 func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
-	next, err := ring.New(ring.Config{Nodes: nodes, Replicas: s.config.Replicas, Partitions: s.config.Partitions})
+	replicas := s.replicasFor(nodes)
+	next, err := ring.New(ring.Config{Nodes: nodes, Replicas: replicas, Partitions: s.config.Partitions})
 	if err != nil {
 		return outcome.NotApplied(err)
 	}
@@ -141,7 +144,7 @@ func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
 		send := func(id machine.RequestID) {
 			s.group.Decide(id, func(m machine.Machine) machine.Op {
 				if m.(*eventual.Node).Data().Ring().Version == version {
-					return eventual.Change{Nodes: nodes}
+					return eventual.Change{Nodes: nodes, Replicas: replicas}
 				}
 				s.runner.Reject(id, errRingChanged)
 				return nil
@@ -269,11 +272,12 @@ func (s *Store) abandons(v *view, nodes []ring.Node) bool {
 func (s *Store) unsourced(v *view, next *ring.Ring, ready func(machine.NodeID) bool) error {
 	for p := range s.config.Partitions {
 		owners := v.placement.Owners(p)
-		if !slices.ContainsFunc(next.Owners(p), func(id machine.NodeID) bool { return !slices.Contains(owners, id) }) {
+		hasNewOwner := slices.ContainsFunc(next.Owners(p), func(id machine.NodeID) bool { return !slices.Contains(owners, id) })
+		if !hasNewOwner && next.Replicas() >= v.quorums.Replicas {
 			continue
 		}
-		if late := slices.DeleteFunc(slices.Clone(owners), ready); len(owners)-len(late) < s.protocol.Sources() {
-			return fmt.Errorf("partition %d must be copied from %d of its owners %v, but %v are unreachable or still receiving partitions", p, s.protocol.Sources(), owners, late)
+		if late := slices.DeleteFunc(slices.Clone(owners), ready); len(owners)-len(late) < v.quorums.Sources {
+			return fmt.Errorf("partition %d must be copied from %d of its owners %v, but %v are unreachable or still receiving partitions", p, v.quorums.Sources, owners, late)
 		}
 	}
 	return nil

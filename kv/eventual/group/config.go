@@ -32,12 +32,13 @@ type Config struct {
 	// host's Identity. After the first start, only [Store.Change] changes the
 	// ring.
 	Nodes []ring.Node
-	// Replicas (N) is the number of nodes that own each key; 0 means 3, or the
-	// size of the initial ring if that is smaller. Partitions is the number of
-	// partitions; 0 means 256. Neither can be changed later.
+	// Replicas is the number of nodes that should own each key; 0 means 3. N is that
+	// number, or the size of the ring if that is smaller. The ring cannot shrink below the
+	// N with which it began. Partitions is the number of partitions; 0 means 256. Neither
+	// setting can be changed later.
 	Replicas, Partitions int
 	// ReadQuorum (R) and WriteQuorum (W) are the numbers of nodes that a read and
-	// a write wait for; 0 means a majority of Replicas. If R + W > N and Sloppy
+	// a write wait for; 0 means a majority of N, and a value above N counts as N. If R + W > N and Sloppy
 	// is false, a read sees every write that was acknowledged before it began.
 	ReadQuorum, WriteQuorum int
 	// Sloppy lets fallback nodes count toward quorums in place of owners that are
@@ -147,16 +148,17 @@ func start(h *host.Host, c Config, keeps *custody) (_ *Store, err error) {
 	rt, timeout := sched.Of(h), cmp.Or(c.Timeout, 2*time.Second)
 	s := &Store{
 		rt: rt, id: identity.Node, number: c.ID, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: timeout,
-		logger:   warnings.Logger(c.Logger).With("group", c.ID),
-		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
-		runner:   host.NewRunner(g, maxPending),
-		peers:    peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}, heard: map[machine.NodeID]time.Time{}},
-		writes:   admission.ForWrites(h, g, timeout),
-		sizes:    sizes,
-		custody:  keeps,
-		started:  rt.Now(),
-		clock:    hybrid,
-		stopped:  make(chan struct{}),
+		logger:         warnings.Logger(c.Logger).With("group", c.ID),
+		contexts:       newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
+		runner:         host.NewRunner(g, maxPending),
+		peers:          peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}, heard: map[machine.NodeID]time.Time{}},
+		writes:         admission.ForWrites(h, g, timeout),
+		sizes:          sizes,
+		wantedReplicas: c.Replicas,
+		custody:        keeps,
+		started:        rt.Now(),
+		clock:          hybrid,
+		stopped:        make(chan struct{}),
 	}
 	data := g.Storage().(*eventual.Storage)
 	if r := data.Ring(); r.Version == 0 && !sameNodes(r.Nodes, c.Nodes) {

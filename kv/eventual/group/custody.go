@@ -125,6 +125,7 @@ func (s *Store) mayBeCovered(r eventual.Ring) bool {
 			gone++
 		}
 	}
+	// That ring may have had a smaller N.
 	return gone >= s.config.WriteQuorum
 }
 
@@ -207,7 +208,7 @@ func (s *Store) handed(n *eventual.Node, partition int) []machine.NodeID {
 // owes reports whether the node has yet to hand off a partition. Nobody waits for a copy
 // that it merely keeps.
 func (s *Store) owes(n *eventual.Node, partition int) bool {
-	return n.Holds(partition) && len(s.handed(n, partition)) < s.config.Replicas
+	return n.Holds(partition) && len(s.handed(n, partition)) < s.quorums().Replicas
 }
 
 // hasLeft is like [eventual.Node.HasLeft], but allows for the copies that the node keeps.

@@ -95,7 +95,7 @@ func (s *Store) undelivered(n *eventual.Node) error {
 				onlySuspects = onlySuspects && slices.Contains(suspects, id)
 			}
 		}
-		if !onlySuspects || len(handed) < s.config.WriteQuorum {
+		if !onlySuspects || len(handed) < s.quorums().Write {
 			return fmt.Errorf("the owners %v have not acknowledged partition %d", lacking, p)
 		}
 	}

@@ -58,8 +58,8 @@ func (s *Store) keys(ctx context.Context, prefix string, sloppy bool) (keys []st
 	if err := errors.Join(outcome.ContextErr(ctx), s.group.Err()); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
-	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !sloppy {
-		return nil, fmt.Errorf("%w: %w: %d owners of partition %d responded, but the read quorum is %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.config.ReadQuorum)
+	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.quorums().Read }); p >= 0 && !sloppy {
+		return nil, fmt.Errorf("%w: %w: %d owners of partition %d responded, but the read quorum is %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.quorums().Read)
 	}
 	keys, disputed := s.judge(v, owners, countHolders(v, listings))
 	for _, key := range disputed {
@@ -76,7 +76,7 @@ func (s *Store) keys(ctx context.Context, prefix string, sloppy bool) (keys []st
 }
 
 func (s *Store) quorumsOverlap() bool {
-	return !s.config.Sloppy && s.config.ReadQuorum+s.config.WriteQuorum > s.config.Replicas
+	return !s.config.Sloppy && s.quorums().Read+s.quorums().Write > s.quorums().Replicas
 }
 
 // judge returns the listed keys that exist, and in order those that only a read can decide.
@@ -94,7 +94,7 @@ func (s *Store) judge(v *view, owners []int, holders map[listed]int) (existing, 
 		responded := owners[v.placement.Partition(key)]
 		needed := responded
 		if s.quorumsOverlap() {
-			needed = s.config.ReadQuorum
+			needed = s.quorums().Read
 		}
 		switch {
 		case t.sameVersion >= needed:
@@ -170,7 +170,7 @@ func (s *Store) listings(ctx context.Context, v *view, prefix string) []listing 
 			all = append(all, l)
 		case <-sched.Wait(s.rt, s.rt.After(patience)):
 			stalled := pages.Load() == before
-			if s.quorumsOverlap() && stalled && slices.Min(s.countOwners(all)) >= s.config.ReadQuorum {
+			if s.quorumsOverlap() && stalled && slices.Min(s.countOwners(all)) >= s.quorums().Read {
 				return all
 			}
 		}

@@ -20,10 +20,14 @@ type view struct {
 	ring      eventual.Ring
 	epoch     eventual.Epoch
 	placement eventual.Placement
+	quorums   eventual.Quorums
 	suspects  []machine.NodeID
 	// outdated is closed when there is a later view.
 	outdated chan struct{}
 }
+
+// quorums returns those of the latest ring that the node knows.
+func (s *Store) quorums() eventual.Quorums { return s.peers.view.Load().quorums }
 
 // trusted counts the nodes that are not suspected.
 func (v *view) trusted(nodes []machine.NodeID) (count int) {
@@ -141,7 +145,7 @@ func (s *Store) follow(data *eventual.Storage) {
 		}
 	}
 	s.connect(data.Ring(), whereabouts{})
-	s.peers.publish(view{ring: data.Ring(), epoch: data.Epoch(), placement: data.Placement()})
+	s.peers.publish(view{ring: data.Ring(), epoch: data.Epoch(), placement: data.Placement(), quorums: data.Quorums()})
 }
 
 // connect tells the host the nodes of a ring, and the address of one.

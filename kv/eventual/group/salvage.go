@@ -52,19 +52,19 @@ func (s *Store) SetApprover(_ private.Key, approve approver) { s.approver.Store(
 // A salvage covers all writes of the absent nodes that an entry has seen, and a context
 // also stands for writes to other keys. If the node returned with those, the owners would
 // take them for deleted.
-func (s *Store) ExpectReturns(private.Key) { s.keepsTombstones.Store(s.quorumMayBeAbsent()) }
+func (s *Store) ExpectReturns(private.Key) { s.expectsReturns.Store(true) }
 
 // quorumMayBeAbsent reports whether a key can have its quorums without any of the nodes
 // that have acknowledged one of its writes.
 func (s *Store) quorumMayBeAbsent() bool {
-	c := &s.config
-	mayBeAbsent := c.Replicas - max(c.ReadQuorum, c.WriteQuorum)
-	return c.Sloppy || c.WriteQuorum <= mayBeAbsent
+	q := s.quorums()
+	mayBeAbsent := q.Replicas - max(q.Read, q.Write)
+	return s.config.Sloppy || q.Write <= mayBeAbsent
 }
 
 // needsSalvage reports whether a partition is stranded, and must not stay so.
 func (s *Store) needsSalvage(n *eventual.Node, partition int, survivors []machine.NodeID) bool {
-	if s.keepsTombstones.Load() {
+	if s.expectsReturns.Load() && s.quorumMayBeAbsent() {
 		return n.Joins(partition)
 	}
 	return n.Stranded(partition, survivors)
@@ -95,13 +95,16 @@ func (s *Store) seekApproval(r eventual.Ring) bool {
 	return false
 }
 
-// heal returns the request that resolves a conflict of rings, or begins or ends a
+// heal returns the request that resolves a conflict of rings, adds copies, or begins or ends a
 // salvage. It returns nil if none is due.
 func (s *Store) heal(m machine.Machine) machine.Op {
 	n, st := m.(*eventual.Node), &s.stall
 	r, epoch := n.Data().Ring(), n.Data().Epoch()
 	if s.peers.outranks(epoch) {
 		return eventual.Change{Nodes: r.Nodes}
+	}
+	if s.mayAddCopies(n) {
+		return eventual.Change{Nodes: r.Nodes, Replicas: s.replicasFor(r.Nodes)}
 	}
 	survivors, calm := s.survivors(r, epoch)
 	if epoch != st.epoch || !slices.Equal(survivors, st.survivors) {
@@ -173,7 +176,8 @@ func (s *Store) survivors(r eventual.Ring, epoch eventual.Epoch) (survivors []ma
 // reportLoss reports the partitions that a salvage takes over without a whole write
 // quorum of their previous owners.
 func (s *Store) reportLoss(n *eventual.Node, survivors []machine.NodeID) {
-	before, err := ring.New(ring.Config{Nodes: n.Data().Ring().Previous, Replicas: s.config.Replicas, Partitions: s.config.Partitions})
+	previous := s.protocol.Quorums(n.Data().Ring().PreviousReplicas())
+	before, err := ring.New(ring.Config{Nodes: n.Data().Ring().Previous, Replicas: previous.Replicas, Partitions: s.config.Partitions})
 	if err != nil { // the first ring has no predecessor
 		return
 	}
@@ -181,14 +185,14 @@ func (s *Store) reportLoss(n *eventual.Node, survivors []machine.NodeID) {
 	for p := range s.config.Partitions {
 		dead := slices.DeleteFunc(slices.Clone(before.Owners(p)), func(id machine.NodeID) bool { return slices.Contains(survivors, id) })
 		missing := len(dead)
-		if slices.Contains(before.Owners(p), s.id) { // it was already waiting in that ring
+		if slices.Contains(before.Owners(p), s.id) && !n.Data().Giving(p) { // it was already waiting in that ring
 			missing++
 		}
 		switch {
 		case !n.Joins(p) || len(dead) == 0:
-		case missing == s.config.Replicas:
+		case missing == previous.Replicas:
 			lost = append(lost, p)
-		case missing >= s.config.WriteQuorum:
+		case missing >= previous.Write:
 			doubtful = append(doubtful, p)
 		}
 	}

@@ -22,7 +22,7 @@ import (
 func (s *Store) Shutdown(ctx context.Context) error {
 	defer s.Close()
 	s.stopping.Store(true)
-	if s.config.WriteQuorum == 1 && !s.isEmpty() {
+	if s.quorums().Write == 1 && !s.isEmpty() {
 		s.flush(ctx)
 	}
 	return s.runner.Shutdown(ctx)
@@ -78,10 +78,13 @@ func (s *Store) Health(ctx context.Context) host.Health {
 	if n := joining.Load(); n > 0 {
 		h.Problems = append(h.Problems, fmt.Sprintf("the node is still receiving %d partitions", n))
 	}
+	if shortfall := s.shortfall(v.ring); shortfall != "" {
+		h.Problems = append(h.Problems, shortfall)
+	}
 	if lost, is := s.lost.Load().([]int); is {
 		h.Problems = append(h.Problems, fmt.Sprintf("the eventual keys of %d partitions are lost, except for stray copies: all their owners were removed while down", len(lost)))
 	}
-	standIns := s.config.Sloppy && len(v.ring.Nodes)-len(v.suspects) >= max(s.config.ReadQuorum, s.config.WriteQuorum)
+	standIns := s.config.Sloppy && len(v.ring.Nodes)-len(v.suspects) >= max(s.quorums().Read, s.quorums().Write)
 	if unavailable == s.config.Partitions && !standIns {
 		h.Fail(fmt.Errorf("no eventual key has a quorum: %w", ErrUnavailable))
 	}

@@ -52,8 +52,10 @@ type Store struct {
 	stall   stall
 	// approver is nil in a store that decides by itself when to salvage.
 	approver atomic.Pointer[approver]
-	// keepsTombstones is set by ExpectReturns.
-	keepsTombstones atomic.Bool
+	// expectsReturns is set by ExpectReturns.
+	expectsReturns atomic.Bool
+	// wantedReplicas is Config.Replicas, which may be 0.
+	wantedReplicas int
 	// custody is nil unless the store was started by StartNamed.
 	custody *custody
 	// lost has a []int of the partitions that were salvaged without any previous owner.
@@ -123,7 +125,7 @@ func (s *Store) readEntered(ctx context.Context, key string, sloppy bool) (event
 		if s.config.Sloppy && !sloppy {
 			op.Suspects = nil // so that no other node stands in for an owner
 		}
-		q, err := s.local(op, deadline.Add(s.allowance(v, key, "", s.config.ReadQuorum)))
+		q, err := s.local(op, deadline.Add(s.allowance(v, key, "", s.quorums().Read)))
 		if err != nil {
 			return eventual.Entry{}, err
 		}
@@ -211,7 +213,7 @@ func (s *Store) admitAndWrite(ctx context.Context, w kv.Write, dequeued func()) 
 		return outcome.NotApplied(err)
 	}
 	op.Time, op.Suspects = s.now(), v.suspects
-	deadline = deadline.Add(s.allowance(v, op.Key, op.Value, s.config.WriteQuorum))
+	deadline = deadline.Add(s.allowance(v, op.Key, op.Value, s.quorums().Write))
 	var q host.Request
 	if to := s.coordinator(v, w.Key); to != s.id {
 		// A forwarded write is never sent again: it could be made twice.
@@ -237,7 +239,7 @@ func (s *Store) writable(ctx context.Context, deadline time.Time, key string) (*
 				trusted++
 			}
 		}
-		if trusted >= s.config.WriteQuorum {
+		if trusted >= s.quorums().Write {
 			return v, nil
 		}
 		select {
@@ -247,7 +249,7 @@ func (s *Store) writable(ctx context.Context, deadline time.Time, key string) (*
 		case <-sched.Case(s.rt, ctx.Done()):
 			return nil, outcome.ContextErr(ctx)
 		case <-sched.Wait(s.rt, s.rt.After(s.rt.Until(deadline))):
-			return nil, fmt.Errorf("%w: the nodes %v are suspected, which leaves %d for a write quorum of %d", ErrUnavailable, v.suspects, trusted, s.config.WriteQuorum)
+			return nil, fmt.Errorf("%w: the nodes %v are suspected, which leaves %d for a write quorum of %d", ErrUnavailable, v.suspects, trusted, s.quorums().Write)
 		}
 	}
 }
@@ -277,7 +279,7 @@ func (s *Store) coordinate(from machine.NodeID, f forward) {
 		respond(nil, outcome.NotApplied(host.ErrClosed))
 		return
 	}
-	q, err := s.local(f.write, s.rt.Now().Add(s.timeout+s.allowance(v, f.write.Key, f.write.Value, s.config.WriteQuorum)))
+	q, err := s.local(f.write, s.rt.Now().Add(s.timeout+s.allowance(v, f.write.Key, f.write.Value, s.quorums().Write)))
 	if err == nil {
 		q.Done = respond
 		_, err = s.runner.Start(q)

@@ -58,7 +58,7 @@ func TestNodesAreReplacedWhileClientsWork(t *testing.T) {
 		s.change(5, 4, 5, 6)
 		s.crash(4)
 		s.start(4)
-		require.Equal(t, group.Status{Version: 3, Nodes: nodes(4, 5, 6), Previous: nodes(4, 5, 6, 7), Entries: 101}, s.status(4))
+		require.Equal(t, group.Status{Version: 3, Nodes: nodes(4, 5, 6), Replicas: 3, Previous: nodes(4, 5, 6, 7), Entries: 101}, s.status(4))
 		for i := range 100 {
 			require.Equal(t, []string{"value"}, s.read(6, key(i)).Values)
 		}

@@ -256,7 +256,7 @@ func TestStartRefusesBadSettings(t *testing.T) {
 		s.crash(1)
 		h := s.open(1)
 		for want, c := range map[string]group.Config{
-			"ReadQuorum is 2":        {ReadQuorum: 2},
+			"ReadQuorum is 4":        {ReadQuorum: 4},
 			"Timeout is -1ns":        {Timeout: -1},
 			"Suspicion":              {Suspicion: estimate.Fixed{}},
 			"they cannot be changed": {Partitions: 17},

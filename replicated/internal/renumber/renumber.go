@@ -6,11 +6,14 @@ package renumber
 import (
 	"context"
 	"encoding/binary"
+	"fmt"
+	"log/slog"
 	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
 	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -21,6 +24,13 @@ import (
 const Tag = "\xffrenumber"
 
 const timeBytes = 8
+
+const (
+	// delayPoll is how often a Gate asks for Config.Delay.
+	delayPoll = 50 * time.Millisecond
+	// quietDelay is how long it waits before it says why.
+	quietDelay = 3 * time.Second
+)
 
 // App is replicated.Renumberer.
 type App interface {
@@ -35,6 +45,12 @@ type Config struct {
 	// Time, unless it is nil, converts the wall clock to the time of the entry. Both
 	// are in milliseconds of Unix time.
 	Time func(now uint64) uint64
+	// Delay, unless it is nil, returns for how long after the node's start the entry must wait.
+	// It returns 0 once the application has been renumbered.
+	Delay func() time.Duration
+	// Stopped is closed when the node stops.
+	Stopped <-chan struct{}
+	Logger  *slog.Logger
 	// Propose waits for a leader, and makes one attempt to append an entry to the log.
 	// It must not wait for the Gate.
 	Propose func(entry string) (rsm.Outcome, error)
@@ -68,6 +84,10 @@ func (g *Gate) Run() {
 		return
 	}
 	defer close(g.done)
+	if !g.awaitDelay() {
+		g.err = lifecycle.ErrClosed
+		return
+	}
 	for {
 		milliseconds := session.Now(g.rt)
 		if convert := g.config.Time; convert != nil {
@@ -85,6 +105,35 @@ func (g *Gate) Run() {
 			return
 		}
 	}
+}
+
+// awaitDelay returns early if another node has waited long enough. It reports false if this one
+// stops first.
+func (g *Gate) awaitDelay() bool {
+	c := &g.config
+	if c.Delay == nil {
+		return true
+	}
+	began := g.rt.Now()
+	hasLogged := false
+	for g.rt.Since(began) < c.Delay() {
+		// An application that was renumbered shows that once it has read its snapshot and its log.
+		if !hasLogged && g.rt.Since(began) >= quietDelay {
+			hasLogged = true
+			c.Logger.Warn(g.describeDelay())
+		}
+		select {
+		case <-sched.Case(g.rt, c.Stopped):
+			return false
+		case <-sched.Wait(g.rt, g.rt.After(delayPoll)):
+		}
+	}
+	return true
+}
+
+func (g *Gate) describeDelay() string {
+	return fmt.Sprintf("the cluster was restored or recovered, and serves nothing in its first %v, "+
+		"until the locks of the earlier one have expired", g.config.Delay())
 }
 
 // HoldsBack reports whether Await would wait, or fail.
@@ -109,6 +158,9 @@ func (g *Gate) Await(ctx context.Context) error {
 	case <-sched.Case(g.rt, g.done):
 		return g.err
 	case <-sched.Wait(g.rt, ctx.Done()):
+		if g.config.Delay != nil && g.config.Delay() > 0 {
+			return fmt.Errorf("%w: %s", g.config.Explain(ctx.Err()), g.describeDelay())
+		}
 		return g.config.Explain(ctx.Err())
 	}
 }

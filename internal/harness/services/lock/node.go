@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/internal/longpoll"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/replicated"
@@ -79,6 +80,9 @@ type node struct {
 
 func start(p *service.Process) (service.Node, error) {
 	table := observedTable{client.NewService(), p}
+	// The locks of the archive need not outlast a restore.
+	table.LongestTTL = archiveTTL
+	table.ShortenDelay(private.Key{}, p.Settings.Duration("ttl"))
 	longpoll.Adopt(table)
 	ctx, cancel := p.Starting()
 	defer cancel()

@@ -54,10 +54,13 @@ type application interface{ self() *program }
 
 func (p *program) self() *program { return p }
 
+// archiveTTL outlasts every run.
+const archiveTTL = 48 * time.Hour
+
 func newProgram(process *service.Process, log client.Log) *program {
 	p := &program{process: process, log: log, holdings: map[int]holding{}}
 	p.shared = p.open(pass)
-	p.archive = sync.OnceValue(func() *lockClient { return p.newClient(pass, 48*time.Hour) })
+	p.archive = sync.OnceValue(func() *lockClient { return p.newClient(pass, archiveTTL) })
 	p.link = &timing.Link{Thread: service.Thread{Scheduler: process.Scheduler}, TTL: cmp.Or(process.Settings.Duration("ttl"), defaultTTL)}
 	p.unreliable = p.open(func(ctx context.Context, command string, send sender) (string, error) {
 		return timing.Call(ctx, p.link, func(ctx context.Context) (string, error) { return send(ctx, command) })

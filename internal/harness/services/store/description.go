@@ -108,6 +108,10 @@ func (v variant) describe(name string, settings []service.Setting) *service.Desc
 		New:    func(r *service.Run) *service.Workload { return newWorkload(r, v).hooks() },
 		Errors: []error{errDeclined, errOwnWrite}, Events: []any{attempt{}, abandoned{}},
 		API: []any{(*kvcluster.Store)(nil), (*kvcluster.Client)(nil)},
+		Uncalled: map[string]string{
+			"Store.Edit":  "it is Change with the revision by which named nodes join and leave in all their scenarios",
+			"Client.Edit": "it sends the request of Client.Change, and the node then calls Store.Edit",
+		},
 	}
 }
 

@@ -116,6 +116,7 @@ func (c *cluster) checkIdle() {
 		n.demand(log.Writing < moment && log.Ahead == nil && len(problems) == 0, trueReports,
 			"an idle host has been writing for %v, with the error %v and the problems %q", log.Writing, log.Ahead, problems)
 		_, blobs := list(n.Folder, blobDir)
+		blobs = slices.DeleteFunc(blobs, func(name string) bool { return name == "NOT-A-LOG" })
 		n.demand(len(blobs) <= 2, bounded, "a group that needs two blobs has the files %v", blobs)
 		// Two segments may be prepared, and two spare. A crash may have left the file "new".
 		_, files := list(n.Folder, logDir)

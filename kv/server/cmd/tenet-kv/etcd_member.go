@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/creation"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv/server/internal/etcdsnapshot"
@@ -161,6 +162,10 @@ func (e *etcdFlags) restart(identity host.Identity) error {
 		}
 	}
 	derived := !strings.HasPrefix(identity.Origin, etcdsnapshot.AdoptedOrigin) // the IDs, from these flags
+	if e.initialCluster != "" && len(members) > len(identity.Nodes) && e.awaitsFirstStart(identity) {
+		return fmt.Errorf("--initial-cluster has %d members, but the data directory was restored for %d, so this member would form a separate cluster: "+
+			"restore it again with the same --initial-cluster, or correct that flag", len(members), len(identity.Nodes))
+	}
 	if e.initialCluster != "" && !identity.Joined() && (derived && len(c.Node.Peers) != len(members) || len(members) != len(identity.Nodes)) {
 		e.ignore("--initial-cluster", fmt.Sprintf("the data directory was created or restored with other members (%d in all) or another token; "+
 			"unless the members were changed since, this member belongs to a separate cluster", len(identity.Nodes)))
@@ -182,6 +187,17 @@ func (e *etcdFlags) restart(identity host.Identity) error {
 		return fmt.Errorf("--initial-advertise-peer-urls: %w", err)
 	}
 	return nil
+}
+
+// awaitsFirstStart reports whether a member was restored, and has never run since. Later, its
+// --initial-cluster may well list the members that were added meanwhile.
+func (e *etcdFlags) awaitsFirstStart(identity host.Identity) bool {
+	folder, err := disk.OS(e.dir())
+	if err != nil || !identity.Restored || datadir.Recoveries(identity.Origin) > 0 {
+		return false
+	}
+	subs, err := folder.Subs()
+	return err == nil && !slices.Contains(subs, "kv") && datadir.MetNoPeer(folder)
 }
 
 // survey returns the status of the other member that has committed the most.

@@ -129,6 +129,10 @@ func TestASnapshotOfTheLastMemberCanBeRestored(t *testing.T) {
 	restored := planMembers(t, 1)[0]
 	code, out := output(ctx, append([]string{"snapshot", "restore", file}, restored.identity()...)...)
 	require.Zero(t, code, out)
+	longer := fmt.Sprintf("--initial-cluster=%s=%s,other=http://127.0.0.1:1", restored.name, restored.peerURL)
+	code, out = output(ctx, append(restored.identity(), longer)...)
+	require.NotZero(t, code)
+	require.Contains(t, out, "restore it again with the same --initial-cluster")
 	restored.launch()
 	restored.awaitReady()
 	requireKey(t, restored.client(), "a")
