@@ -3,6 +3,7 @@ package tenet_test
 import (
 	"bytes"
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -101,7 +102,7 @@ func TestARestoredLockServiceWaitsForEarlierHolders(t *testing.T) {
 				require.NoError(t, old.Node().Backup(t.Context(), &backup))
 				conn, err := replicated.Dial(t.Context(), []string{"node1:1"}, replicated.ClientConfig{Network: network.Host("worker")})
 				require.NoError(t, err)
-				defer conn.Close()
+				defer func() { require.NoError(t, conn.Close()) }()
 				worker, err := lock.New(conn, lock.Config{TTL: lock.DefaultLongestTTL})
 				require.NoError(t, err)
 				defer worker.Close(inTenSeconds(t)) //nolint:errcheck // it has lost its session
@@ -118,6 +119,11 @@ func TestARestoredLockServiceWaitsForEarlierHolders(t *testing.T) {
 					startLockServer(t, restored, lock.Config{})
 				}
 				s := startLockServer(t, asked, lock.Config{})
+				if !withNames {
+					status, err := s.Node().Status()
+					require.NoError(t, err)
+					require.Contains(t, strings.Join(status.Problems(), "; "), "in its first 1m0s")
+				}
 				_, err = s.Lock(t.Context(), "payroll")
 				require.NoError(t, err)
 				require.Error(t, held.Context().Err(), "the lock has two holders")
@@ -142,7 +148,7 @@ func TestAClientCannotExceedTheLongestTTL(t *testing.T) {
 		startLockServer(t, simulated(1, 1, disktest.New(1), network), lock.Config{LongestTTL: time.Hour})
 		conn, err := replicated.Dial(t.Context(), []string{"node1:1"}, replicated.ClientConfig{Network: network.Host("worker")})
 		require.NoError(t, err)
-		defer conn.Close()
+		defer func() { require.NoError(t, conn.Close()) }()
 		lockFor := func(ttl time.Duration) error {
 			locks, err := lock.New(conn, lock.Config{TTL: ttl})
 			require.NoError(t, err)

@@ -72,7 +72,7 @@ func TestEmptyNodesWaitForAnInit(t *testing.T) {
 			s.waits("all initial members run, and are empty", 1, 2, 3)
 			health := g.Health(s.soon(), nil)
 			require.False(s, health.Ready)
-			require.Regexp(s, `volume mounted\?.*disk is lost.*"tenet node init node1:1"`, health.Problems[0])
+			require.Regexp(s, `volume mounted\?.*disk is lost.*"tenet node init --cluster \w+ node1:1"`, health.Problems[0])
 			require.Empty(s, s.hosts[1].Recorded())
 
 			clusterID := s.create(2)
@@ -264,7 +264,10 @@ func TestAClusterThatBeginsWithDataAgreesOnANewID(t *testing.T) {
 		s.stop(1, 2, 3)
 		return clusterID
 	}
-	onMachines(t, func(s *site) { require.NotEqual(s, restore(s), restore(s)) })
+	onMachines(t, func(s *site) {
+		first, second := restore(s), restore(s)
+		require.NotEqual(s, first, second)
+	})
 }
 
 func TestANodeIsAddedWhereMembersChangeByRestarts(t *testing.T) {

@@ -100,6 +100,7 @@ type StopWatcher interface {
 func (h *Host) peerChanged(id machine.NodeID) {
 	h.agreement.Announce(id)
 	h.progress.PeerChanged(id)
+	h.idAgreement.PeerChanged()
 	for _, g := range h.groups.Running() {
 		if w, ok := g.app.(Watcher); ok {
 			w.PeerChanged(id)

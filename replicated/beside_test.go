@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	counter "github.com/tenet-go/tenet/counter/group"
 	counters "github.com/tenet-go/tenet/counter/named/group"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -31,6 +32,8 @@ func (s sums) startProgram(c replicated.Config) *program {
 	p.node, err = p.server.Start(s.t.Context(), 1, &sum{})
 	require.NoError(s.t, err)
 	p.counters, err = counters.Start(p.server.Host(), counters.Config{ID: 2})
+	require.NoError(s.t, err)
+	_, err = counter.Start(p.server.Host(), counter.Config{ID: 3}) // it never writes a record
 	require.NoError(s.t, err)
 	return p
 }

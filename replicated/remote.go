@@ -47,6 +47,9 @@ func (n *Node) serveBackup(conn net.Conn) {
 		if err := n.requireAdmin(conn); err != nil {
 			return err
 		}
+		if why := n.waiting(); why != nil {
+			return why
+		}
 		// The timeout covers the linearizable read, not writing the backup.
 		ctx, cancel := n.rt.WithTimeout(ctx, requestTimeouts*n.config.ElectionTimeout)
 		defer cancel()

@@ -68,6 +68,9 @@ func (n *Node) describe(s *Status) {
 	if why := n.waiting(); why != nil {
 		s.Waiting = why.Error()
 	}
+	if why := n.renumberGate.Delayed(); why != "" {
+		s.Warnings = append(s.Warnings, why)
+	}
 	if s.Paused { // which reports the stalled disk already
 		s.Warnings = slices.DeleteFunc(s.Warnings, func(w string) bool { return strings.HasPrefix(w, "a write has waited for the disk") })
 	}

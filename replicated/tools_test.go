@@ -94,19 +94,6 @@ func (s sums) requireWaiting(n *replicated.Node, reason string) {
 	require.ErrorContains(s.t, err, reason)
 }
 
-func (s sums) awaitProblem(n *replicated.Node, peer machine.NodeID, problem string) {
-	s.t.Helper()
-	var status replicated.Status
-	require.Eventually(s.t, func() (found bool) {
-		var err error
-		status, err = n.Status()
-		for _, p := range status.Peers {
-			found = found || p.ID == peer && strings.Contains(p.Problem, problem)
-		}
-		return err == nil && found
-	}, 10*time.Second, 10*time.Millisecond, "%+v", &status)
-}
-
 func TestToolsAskRunningNodes(t *testing.T) { inBubble(t, toolsAskRunningNodes) }
 
 func toolsAskRunningNodes(t *testing.T, s sums) {
@@ -159,7 +146,7 @@ func restoredClusterHasAllAndRefusesTheOldOne(t *testing.T, s sums) {
 	}
 	s.add(nodes[1], "2", "7")
 	empty := s.start(s.config(3, 1, 2, 3))
-	s.requireWaiting(empty, "nodes [1 2] have data")
+	s.requireWaiting(empty, "nodes [1 2] were restored from a backup, and this one was not")
 	s.close(append(nodes, empty)...)
 }
 

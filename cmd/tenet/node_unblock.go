@@ -58,7 +58,7 @@ func newNodeUnblock() *cobra.Command {
 			} else if err != nil {
 				return fileerr.Explain(err)
 			}
-			fmt.Fprintf(out, "%s: removed\n", dir)
+			fmt.Fprintf(out, "%s: done; the node's next start shows whether that was all\n", dir)
 			return nil
 		},
 	}

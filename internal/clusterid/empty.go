@@ -80,6 +80,10 @@ func (v view) meetCluster(withData reports) Decision {
 		// Such a cluster grows when its nodes restart with longer Peers.
 		awaiting = withData.where(func(r Report) bool { return slices.Contains(r.Cluster.Nodes, v.Self.ID) })
 	}
+	wasLeftOut := func(r Report) bool { return r.Cluster.Origin != "" && slices.Contains(r.Cluster.Nodes, v.Self.ID) }
+	if len(awaiting) == 0 && withData.any(wasLeftOut) {
+		return decide(Wait, "%w: nodes %v were restored from a backup, and this one was not: stop it, and restore the same file for it", ErrNoInit, withData.ids())
+	}
 	if len(awaiting) == 0 {
 		return decide(Wait, "%w: nodes %v have data, and were not created together with this node", ErrNoInit, withData.ids())
 	}

@@ -82,9 +82,13 @@ func Explain(rejoin, create string, now error) error {
 }
 
 // Advice returns the argument create of Explain, for the node at an address.
-func Advice(selfCreates bool, address string) string {
+func Advice(selfCreates bool, cluster, address string) string {
 	if selfCreates {
 		return "start all initial members"
 	}
-	return fmt.Sprintf(`start all initial members, and run "tenet node init %s" once`, address)
+	arguments := address
+	if cluster != "tenet" { // the default of that flag
+		arguments = "--cluster " + cluster + " " + address
+	}
+	return fmt.Sprintf(`start all initial members, and run "tenet node init %s" once`, arguments)
 }

@@ -84,7 +84,7 @@ func (r *Roster) explain(reason error) error {
 		return reason
 	}
 	const rejoin = "start a member, and this node joins by itself"
-	why := creation.Explain(rejoin, creation.Advice(r.selfCreates(), r.config.Advertise), reason)
+	why := creation.Explain(rejoin, creation.Advice(r.selfCreates(), r.config.Cluster, r.config.Advertise), reason)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.waiting = why

@@ -171,7 +171,9 @@ func (n *Node) checkQuorum() error {
 	var silent []machine.NodeID
 	lowest := n.self.node
 	for _, p := range n.peers {
-		lowest = min(lowest, p.node)
+		if n.Status(p.node) != Joining { // it may have a wrong address, and evicts nobody
+			lowest = min(lowest, p.node)
+		}
 		if !p.established || !p.reachable() {
 			silent = append(silent, p.node)
 		}

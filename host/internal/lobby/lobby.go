@@ -117,7 +117,7 @@ func (l *Lobby) Waiting() error {
 		return nil
 	}
 	c := &l.config
-	return creation.Explain(l.rejoinAdvice(), creation.Advice(c.SelfCreates, c.Node.Address()), *reason)
+	return creation.Explain(l.rejoinAdvice(), creation.Advice(c.SelfCreates, c.Node.Cluster, c.Node.Address()), *reason)
 }
 
 func (l *Lobby) rejoinAdvice() string {

@@ -17,6 +17,8 @@ import (
 const (
 	minPause = 250 * time.Millisecond
 	maxPause = 30 * time.Second
+	// newsPoll is how often a pause looks for news, so that a flapping peer causes few surveys.
+	newsPoll = time.Second
 )
 
 // IDConfig connects an IDAgreement to its host.
@@ -39,6 +41,8 @@ type IDConfig struct {
 type IDAgreement struct {
 	config   IDConfig
 	proposal atomic.Pointer[string]
+	// hasNews means that a peer has connected, which may be the last one that was missing.
+	hasNews atomic.Bool
 }
 
 // NewIDAgreement returns an IDAgreement that does nothing until Run.
@@ -63,8 +67,28 @@ func (a *IDAgreement) Run() {
 			}
 			c.Logger.Warn("the node cannot store the ID of its cluster", "error", err)
 		}
-		if !c.Life.Sleep(pause) {
+		if !a.sleep(pause) {
 			return
+		}
+		if a.hasNews.Swap(false) {
+			pause = minPause / 2 // the loop doubles it
+		}
+	}
+}
+
+// PeerChanged shortens the pause before the next attempt.
+func (a *IDAgreement) PeerChanged() { a.hasNews.Store(true) }
+
+// sleep ends early if there is news. It reports false if the host stops first.
+func (a *IDAgreement) sleep(pause time.Duration) bool {
+	for {
+		step := min(pause, newsPoll)
+		if !a.config.Life.Sleep(step) {
+			return false
+		}
+		pause -= step
+		if pause == 0 || a.hasNews.Load() {
+			return true
 		}
 	}
 }

@@ -114,7 +114,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "a node that was left out of a restore",
-		advice: []string{"have data, and were not created together with this node"},
+		advice: []string{"stop it, and restore the same file for it"},
 		on:     bothLogs,
 		cause: func(w *world) {
 			restoreAll(w)

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -110,12 +112,22 @@ func (c *Config) complete(identity host.Identity, logger *slog.Logger) (*eventua
 
 // quorums returns the settings that only the host compares. Reads and writes
 // overlap only if all nodes have the same. The ring has the other settings.
-func quorums(c eventual.Config) []host.Setting {
-	return []host.Setting{
+func quorums(p *eventual.Protocol) []host.Setting {
+	c := p.Config()
+	settings := []host.Setting{
 		{Name: "ReadQuorum", Value: fmt.Sprint(c.ReadQuorum), Changeable: true},
 		{Name: "WriteQuorum", Value: fmt.Sprint(c.WriteQuorum), Changeable: true},
 		{Name: "Sloppy", Value: fmt.Sprint(c.Sloppy), Changeable: true},
 	}
+	// Those are the quorums of the first ring, as release 7 announces them. Nodes may agree on
+	// them, and yet differ in a larger ring.
+	var later []string
+	for replicas := c.Replicas + 1; replicas <= p.Target(); replicas++ {
+		q := p.Quorums(replicas)
+		later = append(later, fmt.Sprintf("N=%d R=%d W=%d", q.Replicas, q.Read, q.Write))
+	}
+	growth := cmp.Or(strings.Join(later, ", "), "none")
+	return append(settings, host.Setting{Name: "the growth to Replicas", Value: growth, Changeable: true})
 }
 
 // Start starts the store on h, recovering any stored state.
@@ -142,14 +154,14 @@ func start(h *host.Host, c Config, keeps *custody) (_ *Store, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := h.Require(c.ID, quorums(protocol.Config())...); err != nil {
+	if err := h.Require(c.ID, quorums(protocol)...); err != nil {
 		return nil, err
 	}
 	rt, timeout := sched.Of(h), cmp.Or(c.Timeout, 2*time.Second)
 	s := &Store{
 		rt: rt, id: identity.Node, number: c.ID, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: timeout,
 		logger:         warnings.Logger(c.Logger).With("group", c.ID),
-		contexts:       newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
+		contexts:       sync.OnceValue(func() contexts { return contextsOf(h.Identity(), c.ID) }),
 		runner:         host.NewRunner(g, maxPending),
 		peers:          peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}, heard: map[machine.NodeID]time.Time{}},
 		writes:         admission.ForWrites(h, g, timeout),

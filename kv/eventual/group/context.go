@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"hash/crc64"
 
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/kv/eventual"
 )
 
@@ -17,6 +19,11 @@ type contexts struct{ seed uint64 }
 var polynomial = crc64.MakeTable(crc64.ECMA)
 
 const checksumBytes = 8
+
+// contextsOf uses the ID from an init. Any other appears while clients hold contexts.
+func contextsOf(id host.Identity, group uint64) contexts {
+	return newContexts(id.Cluster+"\x00"+clusterid.OriginForRelease7(id.Origin, id.ClusterID), group)
+}
 
 func newContexts(cluster string, group uint64) contexts {
 	return contexts{crc64.Checksum(binary.BigEndian.AppendUint64([]byte(cluster), group), polynomial)}

@@ -34,6 +34,9 @@ func (s *Store) mayAddCopies(n *eventual.Node) bool {
 	if lowest.ID != s.id || r.Replicas >= s.replicasFor(r.Nodes) || s.joins.Load() {
 		return false
 	}
+	if s.outvoted.Load() != nil {
+		return false // the others would refuse the ring
+	}
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
 	isBusy := func(other ring.Node) bool {

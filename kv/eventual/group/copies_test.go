@@ -71,3 +71,18 @@ func TestAStoreOfRelease7GetsItsCopiesAfterTheFinalization(t *testing.T) {
 		s.requireKeys(3, 30)
 	})
 }
+
+func TestSettingsThatDifferOnlyInALargerRingAreReported(t *testing.T) {
+	for name, odd := range map[string]group.Config{"quorum": {WriteQuorum: 1}, "replicas": {Replicas: 1}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newCluster(t, 1, group.Config{})
+				odd.Partitions = s.config.Partitions
+				s.config = odd
+				s.start(2)
+				time.Sleep(healing)
+				require.Contains(t, s.problems(1), "the growth to Replicas is N=2 R=2 W=2, N=3 R=2 W=2 at node 1")
+			})
+		})
+	}
+}

@@ -33,7 +33,8 @@ type Store struct {
 	config   eventual.Config
 	timeout  time.Duration
 	logger   *slog.Logger
-	contexts contexts
+	// contexts must not be called before the node has its cluster.
+	contexts func() contexts
 	runner   *host.Runner
 	peers    peers
 	sizes    *sizes
@@ -99,7 +100,7 @@ func (s *Store) siblings(ctx context.Context, key string, sloppy bool) (kv.Sibli
 	if err != nil {
 		return kv.Siblings{}, fmt.Errorf("eventual: read %.64q: %w", key, err)
 	}
-	found := kv.Siblings{Context: s.contexts.encode(key, e.Seen)}
+	found := kv.Siblings{Context: s.contexts().encode(key, e.Seen)}
 	for _, sibling := range e.Siblings {
 		found.Values = append(found.Values, sibling.Value)
 	}
@@ -204,7 +205,7 @@ func (s *Store) admitAndWrite(ctx context.Context, w kv.Write, dequeued func()) 
 			return err
 		}
 		op.Context = found.Seen
-	} else if op.Context, err = s.contexts.decode(w.Key, w.Context); err != nil {
+	} else if op.Context, err = s.contexts().decode(w.Key, w.Context); err != nil {
 		return outcome.NotApplied(err)
 	}
 	deadline := s.rt.Now().Add(s.timeout)

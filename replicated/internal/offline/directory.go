@@ -146,7 +146,8 @@ func (d *Directory) readWithAny(c Config) error {
 	}
 	// The groups of a kv/cluster belong together, and a directory without a log is another
 	// service's. Reading those groups fails, as it should.
-	if !slices.Contains(others, datadir.StoreGroup) && len(others) < len(d.Host.Recorded()) {
+	hasLog := slices.ContainsFunc(d.Host.Recorded(), func(id uint64) bool { return !slices.Contains(others, id) })
+	if hasLog && !slices.Contains(others, datadir.StoreGroup) {
 		d.Others = others
 	}
 	var failures []error

@@ -118,9 +118,9 @@ func (g *Gate) awaitDelay() bool {
 	hasLogged := false
 	for g.rt.Since(began) < c.Delay() {
 		// An application that was renumbered shows that once it has read its snapshot and its log.
-		if !hasLogged && g.rt.Since(began) >= quietDelay {
+		if why := g.Delayed(); why != "" && !hasLogged && g.rt.Since(began) >= quietDelay {
 			hasLogged = true
-			c.Logger.Warn(g.describeDelay())
+			c.Logger.Warn(why)
 		}
 		select {
 		case <-sched.Case(g.rt, c.Stopped):
@@ -131,8 +131,12 @@ func (g *Gate) awaitDelay() bool {
 	return true
 }
 
-func (g *Gate) describeDelay() string {
-	return fmt.Sprintf("the cluster was restored or recovered, and serves nothing in its first %v, "+
+// Delayed says why the Gate waits for Config.Delay, or returns "".
+func (g *Gate) Delayed() string {
+	if !g.HoldsBack() || g.config.Delay == nil || g.config.Delay() == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the cluster was restored or recovered, and serves no call and no change of members in its first %v, "+
 		"until the locks of the earlier one have expired", g.config.Delay())
 }
 
@@ -158,8 +162,8 @@ func (g *Gate) Await(ctx context.Context) error {
 	case <-sched.Case(g.rt, g.done):
 		return g.err
 	case <-sched.Wait(g.rt, ctx.Done()):
-		if g.config.Delay != nil && g.config.Delay() > 0 {
-			return fmt.Errorf("%w: %s", g.config.Explain(ctx.Err()), g.describeDelay())
+		if why := g.Delayed(); why != "" {
+			return fmt.Errorf("%w: %s", g.config.Explain(ctx.Err()), why)
 		}
 		return g.config.Explain(ctx.Err())
 	}
