@@ -150,6 +150,8 @@ type Config struct {
 	Network transport.Network
 
 	creation creation.Rule // see SetCreation
+	// setsDatabaseAside is roster.Config.HasOpenDatabase.
+	setsDatabaseAside bool
 }
 
 // TLS holds the certificate, key and CA files. See [transport.TLS].

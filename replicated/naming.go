@@ -97,7 +97,7 @@ func OpenNamedWith(ctx context.Context, _ private.Key, c Config, data roster.Dat
 	for rt := sched.Of(c.Folder, c.Network); ; {
 		s, r, err := enterCluster(ctx, c, roster.Config{
 			Naming: naming, Cluster: trial.Cluster, Dir: c.Dir, Listen: c.Listen, TLS: c.TLS, Logger: trial.Logger, Folder: c.Folder, Network: c.Network,
-			Data: data, Rule: c.creation,
+			Data: data, Rule: c.creation, HasOpenDatabase: c.setsDatabaseAside,
 		})
 		if !errors.Is(err, host.ErrNoResponse) {
 			return s, r, err

@@ -57,6 +57,7 @@ func (c Config) of(app rsm.StateMachine) Config {
 	if named, ok := app.(rsm.Named); ok && c.Application == "" {
 		c.Application = named.ApplicationName()
 	}
+	_, c.setsDatabaseAside = app.(interface{ SetsDatabaseAside(private.Key) })
 	return c
 }
 

@@ -41,6 +41,9 @@ type Config struct {
 	Receipt Receipt
 	// Rule is that of the service.
 	Rule creation.Rule
+	// HasOpenDatabase means that the service must set a database aside before Enter does that with
+	// the node's files. See ErrAsidePending.
+	HasOpenDatabase bool
 }
 
 const (

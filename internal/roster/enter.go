@@ -167,6 +167,9 @@ func (r *Roster) decide(s survey, accepted string) (clusterid.Decision, error) {
 
 	if d.Action == clusterid.SetAside || d.Action == clusterid.Erase {
 		r.config.Logger.Warn(d.Reason.Error(), "node", self.ID)
+		if d.Action == clusterid.SetAside && r.config.HasOpenDatabase {
+			return d, cmp.Or(r.markAside(), ErrAsidePending)
+		}
 		vacate := r.renew
 		if d.Action == clusterid.SetAside {
 			vacate = r.setAside

@@ -194,6 +194,10 @@ func (r *Roster) store(next record) error {
 	return nil
 }
 
+// ErrAsidePending means that the caller of Enter must close its database, set it aside with the
+// suffix of PendingAside, and enter again.
+var ErrAsidePending = errors.New("the node's files are to be set aside")
+
 // markAside stores that renew must keep the files.
 func (r *Roster) markAside() error {
 	next := r.stored

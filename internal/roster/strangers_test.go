@@ -247,6 +247,7 @@ func TestTheOriginalIsAnOldCopyOnceACopyHasServedInItsPlace(t *testing.T) {
 
 		f.disks['c'] = original
 		require.ErrorContains(t, f.startAt('c', home), "is a clone")
+		time.Sleep(5 * time.Second) // virtual, until the copy has reported its log to both peers
 		f.stop("c")
 		require.ErrorContains(t, f.startAt('c', home), "old copy")
 		require.NoError(t, f.startAt('c', home))

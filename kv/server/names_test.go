@@ -8,11 +8,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/roster"
+
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -73,33 +77,50 @@ func contents(dir string) map[string]string {
 	return files
 }
 
-func TestTheDatabaseOfAnOldCopyIsSetAside(t *testing.T) {
-	t.Parallel()
-	c := newNamedDisks(t)
+// rejectOldCopy leaves server 2 stopped, after a start on an old copy of its data directory.
+func rejectOldCopy(t *testing.T) (c *disks, dir string, revision int64) {
+	c = newNamedDisks(t)
 	for i := range c.configs {
 		require.NoError(t, c.servers[i].Ready(within(t, time.Minute)))
 	}
 	c.fill(0, "before")
 	c.stop(2)
-	dir := filepath.Join(t.TempDir(), "copy")
+	dir = filepath.Join(t.TempDir(), "copy")
 	require.NoError(t, os.CopyFS(dir, os.DirFS(c.configs[2].Node.Dir)))
 	c.start(2)
-	revision := c.fill(2, "after")
+	revision = c.fill(2, "after")
 	require.NoError(t, c.servers[2].Ready(t.Context()))
-	// A leader that has received the acknowledgments notices their loss.
-	first := c.servers[0].config.Node.ID
-	require.NoError(t, c.servers[0].node.Transfer(within(t, time.Minute), first))
-	c.fill(2, "last")
-	require.NoError(t, c.servers[2].Ready(t.Context()))
-	c.stop(2)
+	c.stop(2) // with a last report of its log
 
 	c.configs[2].Node.Dir = dir
-	err := c.try(2)
-	if err == nil { // its peers had not heard of its last records at the start
-		err = c.servers[2].Wait(within(t, time.Minute))
-	}
-	require.ErrorIs(t, err, host.ErrRejected)
+	require.ErrorIs(t, c.try(2), host.ErrRejected)
 	c.servers[2] = nil
+	return c, dir, revision
+}
+
+func TestTheDatabaseOfAnOldCopyIsSetAside(t *testing.T) {
+	t.Parallel()
+	c, dir, revision := rejectOldCopy(t)
+	// Pebble rewrites some files when it opens, so a further one stands for the data.
+	database := filepath.Join(dir, storeDir)
+	require.NoError(t, os.WriteFile(filepath.Join(database, "marker"), nil, 0o600))
+
+	c.start(2)
+	require.Equal(t, c.hash(0, revision), c.hash(2, revision))
+	require.Len(t, must(filepath.Glob(database+".*.aside/marker")), 1)
+	require.NoFileExists(t, filepath.Join(database, "marker"))
+}
+
+// withDatabase stands for a server that ends when it has decided to set its files aside.
+type withDatabase struct{ *client.Service }
+
+func (withDatabase) SetsDatabaseAside(private.Key) {}
+
+func TestAnInterruptedStartStillSetsTheDatabaseAside(t *testing.T) {
+	t.Parallel()
+	c, dir, revision := rejectOldCopy(t)
+	_, err := replicated.Start(within(t, time.Minute), withDatabase{client.NewService()}, c.configs[2].Node)
+	require.ErrorIs(t, err, roster.ErrAsidePending)
 	database := filepath.Join(dir, storeDir)
 	want := contents(database)
 

@@ -13,11 +13,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/roster"
+
 	"github.com/prometheus/client_golang/prometheus"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/fileerr"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
@@ -116,8 +119,15 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 	if errors.Is(missingParent, fs.ErrNotExist) {
 		_ = os.Remove(c.Node.Dir) // fails unless it is empty
 	}
+	if errors.Is(err, roster.ErrAsidePending) {
+		s.disk = nil
+		return s.startNode(ctx) // it begins with setStoreAside, so this happens once
+	}
 	return err
 }
+
+// SetsDatabaseAside keeps a named node from overwriting the database of an old copy.
+func (*onDisk) SetsDatabaseAside(private.Key) {}
 
 // useStore makes an open database the server's store.
 func (s *Server) useStore(db *pebblestore.DB, state *kv.State) error {

@@ -3,10 +3,12 @@
 package remedies
 
 import (
+	"encoding/json"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -26,7 +28,7 @@ var _ = register(
 		on:     []service{onRaft},
 		cause: func(w *world) {
 			w.must(w.replica(1).Transfer(w.ctx(), 1))
-			rollBackOneWrite(w)
+			rollBackUnchecked(w)
 			w.start(2)
 		},
 		follow: func(w *world) {
@@ -54,7 +56,7 @@ var _ = register(
 		on:     []service{onNames},
 		cause: func(w *world) {
 			w.must(w.replica(1).Transfer(w.ctx(), w.idOf(1)))
-			rollBackOneWrite(w)
+			rollBackUnchecked(w)
 			w.failToStart(2)
 		},
 		follow: func(w *world) {
@@ -275,14 +277,13 @@ func startUnseen(w *world) {
 	w.start(1, 2, 3)
 }
 
-// rollBackOneWrite is rollBackDisk for a write of which node 2 has not reported yet.
-func rollBackOneWrite(w *world) {
-	w.pass(10 * time.Second)
-	w.write(1)
-	w.rt.Sleep(time.Millisecond)
-	old := w.copyDisk(2)
-	w.write(1)
-	w.rt.Sleep(time.Millisecond)
-	w.crash(2)
-	w.servers[2].disk = old
+// rollBackUnchecked is rollBackDisk for a copy whose length its peers cannot judge, as for one
+// from the last second. This one looks as if release 7 had repaired it.
+func rollBackUnchecked(w *world) {
+	rollBackDisk(w)
+	folder := w.servers[2].disk.Folder()
+	var identity map[string]json.RawMessage
+	w.must(metafile.ReadJSON(folder, "IDENTITY", &identity))
+	identity["repaired"] = json.RawMessage("true")
+	w.must(metafile.WriteJSON(folder, "IDENTITY", identity))
 }

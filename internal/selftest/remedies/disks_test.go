@@ -6,8 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -135,26 +137,18 @@ var _ = register(
 		},
 	},
 	remedy{
-		name:   "a repaired node of a store",
-		advice: []string{"was repaired, which is unsafe for causal and eventual keys: replace it"},
-		on:     stores,
-		cause: func(w *world) {
-			corruptLog(w)
-			w.must(replicated.Repair(w.config(2)))
-			w.failToStart(2)
-		},
+		name:     "a repaired node of a store",
+		advice:   []string{"was repaired, which is unsafe for causal and eventual keys: replace it"},
+		on:       stores,
+		cause:    repairAsRelease7,
 		follow:   replaceNode,
 		harmless: losePower,
 	},
 	remedy{
-		name:   "a repaired node of an eventual store",
-		advice: []string{"was repaired and may have lost writes: replace it"},
-		on:     []service{onEventual},
-		cause: func(w *world) {
-			corruptLog(w)
-			w.must(replicated.Repair(w.config(2)))
-			w.failToStart(2)
-		},
+		name:     "a repaired node of an eventual store",
+		advice:   []string{"was repaired and may have lost writes: replace it"},
+		on:       []service{onEventual},
+		cause:    repairAsRelease7,
 		follow:   replaceNode,
 		harmless: losePower,
 	},
@@ -381,4 +375,14 @@ func crashBeforeMeeting(w *world, host string) {
 	w.start(2)              // a node that joined later would learn its directory from the seed
 	w.pass(6 * time.Second) // until that host has heard of node 2, and keeps dialing it
 	w.crash(2)              // which also ends the partition
+}
+
+// repairAsRelease7 repairs a node whose service has no repair, which is refused today.
+func repairAsRelease7(w *world) {
+	corruptLog(w)
+	c := w.config(2)
+	w.refused(replicated.Repair(c))
+	noRecords := func(host.Identity) ([]machine.Record, error) { return nil, nil }
+	w.must(host.Repair(host.Config{Folder: c.Folder, Network: c.Network, SegmentBytes: c.SegmentBytes}, noRecords))
+	w.failToStart(2)
 }

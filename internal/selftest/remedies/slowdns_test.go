@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/detector/gossip"
@@ -74,7 +75,9 @@ func slowSurvey(t *testing.T) {
 	peers = replicated.Peers{1: withName("survey", addresses[0]), 2: addresses[1]}
 	n, err := replicated.Start(t.Context(), new(list), onEmptyDisk(replicated.Config{ID: 2, Peers: peers}))
 	require.NoError(t, err)
-	require.ErrorContains(t, n.Ready(inTime(t, slowLookup+5*time.Second)), "know node 2 with another data directory")
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		assert.ErrorContains(c, n.Ready(t.Context()), "know node 2 with another data directory")
+	}, 4*slowLookup, 100*time.Millisecond)
 	require.NoError(t, n.Close(t.Context()))
 }
 

@@ -7,6 +7,7 @@
 package lock
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -82,7 +83,7 @@ func start(p *service.Process) (service.Node, error) {
 	table := observedTable{client.NewService(), p}
 	// The locks of the archive need not outlast a restore.
 	table.LongestTTL = archiveTTL
-	table.ShortenDelay(private.Key{}, p.Settings.Duration("ttl"))
+	table.ShortenDelay(private.Key{}, cmp.Or(p.Settings.Duration("ttl"), defaultTTL))
 	longpoll.Adopt(table)
 	ctx, cancel := p.Starting()
 	defer cancel()
