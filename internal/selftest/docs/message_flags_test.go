@@ -109,6 +109,7 @@ var printedBy = map[string][]string{
 	"detector/quality/":                {"detector"},
 	"explore/evidence/rules.go":        {"verify"},
 	"faulttest/checker.go":             {"history check"},
+	"internal/creation/rule.go":        {"node"},
 	"internal/table/number.go":         {"detector", "scale"},
 	"internal/table/time.go":           readers,
 	"internal/unblock/files.go":        {"kv"}, // they name the flags of the node that is unblocked
@@ -118,6 +119,7 @@ var printedBy = map[string][]string{
 	"linearizability/format/":          readers,
 	"linearizability/format/draft.go":  checkers,
 	"linearizability/format/review.go": checkers,
+	"lock/client/longest.go":           {"lock"},
 	"lock/locktest/":                   {"explore lock"},
 	"raft/rafttest/":                   {"simulate raft"},
 	"replicated/internal/offline/":     {"node"},

@@ -112,6 +112,7 @@ func (n *node) administer(ctx context.Context) error {
 func (n *node) startLate(id uint64) error {
 	err := n.start(id)
 	if err != nil {
+		n.hasGivenUp = true
 		n.first().hosted.Fail(err)
 	}
 	return err

@@ -110,6 +110,8 @@ type node struct {
 	groups map[uint64]*group
 
 	ready, administering, warned bool
+	// hasGivenUp means that the node stops because it could not start a group.
+	hasGivenUp bool
 	// summaryTime is the most that computing a summary takes.
 	summaryTime time.Duration
 	// peers is the last result of Host.Peers, from the time peersAt.

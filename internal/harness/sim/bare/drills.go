@@ -196,12 +196,26 @@ func (c *cluster) flakyDisk(sender *node) {
 		task := pick(c, n.snapshot, n.administer, n.administer) //nolint:gocritic // repetition is weight
 		_ = c.w.Call(n.Process, 5*moment, task)                 // likewise
 		n.flaky = false
+		if n.hasGivenUp { // the first start of a group writes its kind
+			n = c.awaitRestart(n)
+		}
 		sender.do(5*moment, sender.transfer)
 		n.flaky = true
 	}
 	n.flaky = false
 	c.w.Sleep(moment)
 	c.calmSince = c.w.Elapsed()
+}
+
+// awaitRestart returns the next incarnation of a node that stops, once it is connected.
+func (c *cluster) awaitRestart(stopped *node) *node {
+	c.w.Await("the node restarts", func() bool {
+		next := c.nodes[stopped.id-1]
+		return next != stopped && next.ready
+	})
+	c.awaitCalm(moment) // its connection ends the backoff
+	c.calmSince = 0
+	return c.nodes[stopped.id-1]
 }
 
 // stall checks that a stalled disk is reported, and pauses a group with its timers.
