@@ -46,12 +46,6 @@ func startOnDisks[S tenet.Service](t *testing.T, start func(tenet.Config) (S, er
 	return nodes, all
 }
 
-func inTenSeconds(t *testing.T) context.Context {
-	ctx, cancel := context.WithTimeout(background, 10*time.Second)
-	t.Cleanup(cancel)
-	return ctx
-}
-
 func (all disks) fill() {
 	for _, d := range all {
 		d.Limit(d.Used())

@@ -39,6 +39,12 @@ var (
 
 var background = context.Background()
 
+func inTenSeconds(t *testing.T) context.Context {
+	ctx, cancel := context.WithTimeout(background, 10*time.Second)
+	t.Cleanup(cancel)
+	return ctx
+}
+
 // A starter starts a service, and returns a call that needs the node's disk.
 type starter func(tenet.Config) (s tenet.Service, write func() error, err error)
 

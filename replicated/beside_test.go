@@ -8,10 +8,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	benor "github.com/tenet-go/tenet/benor/group"
 	counter "github.com/tenet-go/tenet/counter/group"
 	counters "github.com/tenet-go/tenet/counter/named/group"
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
+	paxoscommit "github.com/tenet-go/tenet/twopc/paxoscommit/group"
 )
 
 // program runs a state machine and counters on one data directory.
@@ -33,8 +36,10 @@ func (s sums) startProgram(c replicated.Config) *program {
 	require.NoError(s.t, err)
 	p.counters, err = counters.Start(p.server.Host(), counters.Config{ID: 2})
 	require.NoError(s.t, err)
-	_, err = counter.Start(p.server.Host(), counter.Config{ID: 3}) // it never writes a record
-	require.NoError(s.t, err)
+	if !c.Join {
+		_, err = counter.Start(p.server.Host(), counter.Config{ID: 3}) // it never writes a record
+		require.NoError(s.t, err)
+	}
 	return p
 }
 
@@ -103,6 +108,37 @@ func TestSeveralServicesSurviveARecoveryAndANewMember(t *testing.T) {
 		s.requireCount(added, 7)
 		s.stopPrograms(first, added)
 	})
+}
+
+func TestServicesWithFixedMembersRefuseANodeThatJoins(t *testing.T) {
+	starts := map[string]func(*host.Host) error{
+		"counter": func(h *host.Host) error {
+			_, err := counter.Start(h, counter.Config{ID: 4})
+			return err
+		},
+		"benor": func(h *host.Host) error {
+			_, err := benor.Start(h, benor.Config{ID: 4})
+			return err
+		},
+		"paxoscommit": func(h *host.Host) error {
+			_, err := paxoscommit.Start(h, paxoscommit.Config{ID: 4})
+			return err
+		},
+	}
+	for name, start := range starts {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, s sums) {
+				programs := s.startPrograms()
+				defer s.stopPrograms(programs...)
+				joining := s.config(4, 1, 2, 3, 4)
+				joining.Join = true
+				server, err := replicated.Open(joining)
+				require.NoError(t, err)
+				require.ErrorContains(t, start(server.Host()), "node 4 joined the cluster")
+				require.NoError(t, server.Close())
+			})
+		})
+	}
 }
 
 // A backup has one state machine, so the counters of the restored node begin at zero.

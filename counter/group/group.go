@@ -90,6 +90,10 @@ const maxPending = 1024
 // other nodes of the host's cluster.
 func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	defer func() { err = h.Retract(err) }()
+	if id := h.Identity(); id.Joined() {
+		return nil, fmt.Errorf("counter: node %d joined the cluster later, but the members of this counter are fixed: "+
+			"start it on the initial nodes, or use counter/named/group", id.Node)
+	}
 	logger := cmp.Or(c.Logger, slog.Default())
 	c.Interval = durations.Clamp(logger, "the counter's Interval", c.Interval)
 	protocol, err := counter.NewProtocol(counter.Config{Nodes: h.Identity().Nodes, Bounded: c.Bounded, Interval: c.Interval})
