@@ -64,6 +64,8 @@ type fleet struct {
 
 	mu     sync.Mutex
 	starts int
+	// hasStarted means that a Start has succeeded since the last call of initOnce.
+	hasStarted bool
 	// lookup, if set, replaces the DNS.
 	lookup func() ([]string, error)
 	admin  *transport.TLS // for an init
@@ -89,11 +91,18 @@ func withFleet(t *testing.T, test func(*testing.T, *fleet)) {
 func (f *fleet) initOnce() {
 	ctx := f.t.Context()
 	f.t.Cleanup(f.operators.Wait)
+	f.mu.Lock()
+	f.hasStarted = false
+	f.mu.Unlock()
 	f.operators.Go(func() {
 		for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
 			f.mu.Lock()
-			hosts, admin := slices.Sorted(maps.Values(f.hosts)), f.admin
+			hosts, admin, hasStarted := slices.Sorted(maps.Values(f.hosts)), f.admin, f.hasStarted
 			f.mu.Unlock()
+			// A test may stop the nodes before Init has learned of its success.
+			if hasStarted && len(hosts) == 0 {
+				return
+			}
 			if len(hosts) == 0 {
 				continue
 			}
@@ -169,6 +178,7 @@ func (f *fleet) try(name rune, c replicated.Config) error {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.nodes[name] = n
+		f.hasStarted = true
 	}
 	return err
 }

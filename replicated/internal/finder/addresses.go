@@ -34,6 +34,16 @@ func (b *addressBook) next() string {
 	return b.addresses[0]
 }
 
+// firstExcept returns the first address that is not in a set, if there is one.
+func (b *addressBook) firstExcept(skipped map[string]bool) (string, bool) {
+	for _, address := range b.addresses {
+		if !skipped[address] {
+			return address, true
+		}
+	}
+	return "", false
+}
+
 // reached records that a node of the cluster has responded at an address.
 func (b *addressBook) reached(address string) {
 	if !slices.Contains(b.proxies, address) {

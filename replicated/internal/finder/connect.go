@@ -28,8 +28,10 @@ const (
 // search is the progress of one call of Connected.
 type search struct {
 	dials int
-	// refusals counts the permanent rejections in a row.
-	refusals int
+	// refusers are the addresses that have rejected the client for good, since the last
+	// dial that failed in another way. A count would not do: monitor reorders the
+	// addresses too, so a search can come to one of them twice in a row.
+	refusers map[string]bool
 	// telling is the last refusal by a node of another cluster or release, or nil.
 	telling error
 }
@@ -52,7 +54,7 @@ func (f *Finder) Connected(ctx context.Context) (*link.Link, error) {
 	}
 	defer func() { f.connecting <- struct{}{} }()
 
-	var s search
+	s := search{refusers: map[string]bool{}}
 	for pause := minPause; ; pause = min(2*pause, maxPause) {
 		// This is checked after each dial, because monitor may connect meanwhile.
 		c, err := f.nextCandidate(s)
@@ -69,14 +71,14 @@ func (f *Finder) Connected(ctx context.Context) (*link.Link, error) {
 			continue
 		}
 		if isPermanent(dialErr) {
-			s.refusals++
+			s.refusers[c.address] = true
 		} else {
-			s.refusals = 0
+			clear(s.refusers)
 		}
 		if pinning.Refused(dialErr) || errors.Is(dialErr, transport.NoCommonVersion) {
 			s.telling = fmt.Errorf("replicated: connect to %s: %w", c.address, dialErr)
 		}
-		if err := f.reasonToStop(dialErr, s.refusals >= c.known); err != nil {
+		if err := f.reasonToStop(dialErr, f.allRefuse(s)); err != nil {
 			return nil, fmt.Errorf("replicated: connect to %s: %w", c.address, err)
 		}
 		select {
@@ -107,10 +109,20 @@ func (f *Finder) nextCandidate(s search) (candidate, error) {
 	c := candidate{current: f.current, address: f.book.addresses[0], known: len(f.book.addresses)}
 	// A call must not wait for addresses that may be out of reach, so those are left to
 	// monitor, once that runs. But only all addresses together can reject the client.
-	if f.opened && s.refusals == 0 {
+	if f.opened && len(s.refusers) == 0 {
 		c.address = f.book.next()
+	} else if address, ok := f.book.firstExcept(s.refusers); ok {
+		c.address = address
 	}
 	return c, nil
+}
+
+// allRefuse reports whether each known address has rejected the client.
+func (f *Finder) allRefuse(s search) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	_, isOneLeft := f.book.firstExcept(s.refusers)
+	return !isOneLeft
 }
 
 // dial connects to a candidate, and makes that the current connection unless another

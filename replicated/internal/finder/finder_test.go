@@ -6,6 +6,7 @@ import (
 	"net"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -84,6 +85,31 @@ func TestConnected(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The client's cluster is down, and a restored one has got one of its two addresses.
+func TestOneAddressThatRefusesTwiceDoesNotEndTheClient(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := New(nil, Config{
+			Addresses: []string{"reused", "down"},
+			Dial: func(_ context.Context, address string) (net.Conn, uint16, error) {
+				if address == "reused" {
+					return nil, 0, errOtherOrigin
+				}
+				return nil, 0, errors.New("refused")
+			},
+		})
+		defer f.Close()
+		// As monitor would, this tries the other address during the search's first pause.
+		time.AfterFunc(minPause/2, func() {
+			f.mu.Lock()
+			defer f.mu.Unlock()
+			f.book.postpone("down")
+		})
+
+		_, err := f.Connected(t.Context())
+		require.ErrorIs(t, err, maybeReplacedError{})
+	})
 }
 
 func TestAProxyComesFirstUntilAMemberIsReached(t *testing.T) {
