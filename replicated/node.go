@@ -302,7 +302,7 @@ func (s *Server) prepareState(n *Node) error {
 	var out machine.Output // the machine is only read
 	recovered := n.log.Recover(n.config.ID, n.group.Storage(), &out).(replog.Node)
 	// The journal comes first, because a database may replay entries when it resumes.
-	if err := s.openJournal(n, recovered.State().Snapshot.Index); err != nil {
+	if err := s.openJournal(n, recovered.State()); err != nil {
 		return err
 	}
 	if err := n.resume(recovered); err != nil {

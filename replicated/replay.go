@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/replay"
 	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // ErrReplayDiffers means that a node has stopped, because a command had another result
@@ -19,9 +20,9 @@ import (
 var ErrReplayDiffers = errors.New("the replay of the log differs")
 
 // UndecodableError reports that [Typed] cannot decode a command that was executed before,
-// by this node or by another one. Skipping the command would lose its effect, so the node
-// does not serve, and stores nothing of its state. Its data is intact: a build that can
-// decode the command continues with all of it.
+// by this node or by another one, or that an earlier build may have executed.
+// Skipping the command would lose its effect, so the node does not serve, and stores nothing
+// of its state. Its data is intact: a build that can decode the command continues with all of it.
 //
 // The node logs this error, and Ready and Read return it. The node then stops, unless
 // the cluster still needs its vote. Node.Err and Node.Wait then return the error too.
@@ -37,14 +38,21 @@ type UndecodableError struct {
 }
 
 func (e *UndecodableError) Error() string {
+	if e.refusal != nil && e.refusal.IsDoubt {
+		return fmt.Sprintf("replicated: this build cannot decode the command at log index %d of group %d, "+
+			"and no node has a record of whether the earlier build has executed it: %s; "+
+			"no data is lost: start the earlier build, or add the command's former type to Typed.Former; "+
+			`to drop the command, stop all nodes, and run "tenet node unblock --dir DIR replay" on each; see %s`,
+			e.Index, e.Group, e.Reason, replay.Manual)
+	}
 	return fmt.Sprintf("replicated: this build cannot decode the command at log index %d of group %d, which was executed before: %s; "+
 		"no data is lost: start the build that has executed it, or add the command's former type to Typed.Former; see %s",
 		e.Index, e.Group, e.Reason, replay.Manual)
 }
 
-// openJournal reads the record of earlier results. snapshot is the index of the log's
-// snapshot.
-func (s *Server) openJournal(n *Node, snapshot uint64) error {
+// openJournal reads the record of earlier results. stored is the state of the log at the start.
+func (s *Server) openJournal(n *Node, stored replog.State) error {
+	snapshot := stored.Snapshot.Index
 	dir, err := n.host.Internal(private.Key{}).GroupDir(n.number)
 	if err != nil {
 		return fmt.Errorf("replicated: open the directory of group %d: %w", n.number, fileerr.Explain(err))
@@ -60,6 +68,8 @@ func (s *Server) openJournal(n *Node, snapshot uint64) error {
 			log, _ := n.logNow() // the index is 0 if the node has stopped
 			return log.Snapshot.Index
 		},
+		LogEnd:  stored.Last,
+		Build:   replay.BuildOf(n.app),
 		Groups:  s.groupCount,
 		Stopped: n.group.Stopped(),
 	})

@@ -231,35 +231,92 @@ func TestACommandThatNeverCouldBeDecodedIsSkipped(t *testing.T) {
 	})
 }
 
-func TestADirectoryWithoutARecordReportsWhatItSkips(t *testing.T) {
+// loseRecords stops all nodes, and takes their records away, as a crash can.
+func (b *builds) loseRecords() {
+	b.stopAll()
+	for id := range b.founded {
+		b.forget(id)
+	}
+}
+
+func TestAnotherBuildDoesNotSkipACommandWithoutARecord(t *testing.T) {
 	for _, size := range []int{1, 3} {
 		withBuilds(t, size, func(t *testing.T, b *builds) {
 			startAllWith[firstJob](b)
 			b.submit(1, 10)
-			b.stopAll()
-			for id := range b.founded {
-				b.forget(id)
-			}
+			b.loseRecords()
 
-			// The first skip must not become the evidence for the second.
+			// The first start must not become the evidence for the second.
 			for range 2 {
 				startAllWith[jobWithoutTrace](b)
-				for id := range b.founded {
-					s := b.serves(id, 0)
-					require.EqualValues(t, 10, s.Skipped)
-					require.Contains(t, strings.Join(s.Problems(), "\n"), "skipped 10 undecodable commands")
-				}
+				b.noneServes()
 				b.stopAll()
 			}
-			require.Contains(t, b.log.String(), "unknown field")
+			require.Contains(t, b.log.String(), "no node has a record")
 
 			startAllWith[firstJob](b)
 			b.allServe(10)
-			b.stopAll()
-			startAllWith[jobWithoutTrace](b)
-			require.Error(t, b.nodes[1].Read(b.ctx(), t.Fail), "the earlier build has left a record")
 		})
 	}
+}
+
+func TestAnOperatorDropsACommandWithoutARecord(t *testing.T) {
+	for _, size := range []int{1, 3} {
+		withBuilds(t, size, func(t *testing.T, b *builds) {
+			startAllWith[firstJob](b)
+			b.submit(1, 10)
+			b.loseRecords()
+			for id := range b.founded {
+				b.acceptReplay(id)
+			}
+			startAllWith[jobWithoutTrace](b)
+			skipped := uint64(0)
+			for id := range b.founded {
+				skipped = max(skipped, b.serves(id, 0).Skipped)
+			}
+			require.EqualValues(t, 10, skipped)
+
+			// The decision lasts, and holds for a new node.
+			b.stopAll()
+			startAllWith[jobWithoutTrace](b)
+			b.add(4, replicated.Member{}, new(jobQueue[jobWithoutTrace]))
+			b.allServe(0)
+		})
+	}
+}
+
+// A power failure takes the last second of the record, and all nodes restart with the same build.
+func TestABadCommandBeforeAPowerFailureStopsNoNode(t *testing.T) {
+	for _, size := range []int{1, 3} {
+		withBuilds(t, size, func(t *testing.T, b *builds) {
+			startAllWith[firstJob](b)
+			b.submit(1, 1)
+			time.Sleep(5 * time.Second) // virtual: the record names the build
+			for range 2 {
+				b.submitGarbage(1)
+				b.killAll((*disktest.Disk).Crash)
+				startAllWith[firstJob](b)
+				for id := range b.founded {
+					b.serves(id, 1)
+				}
+			}
+		})
+	}
+}
+
+func TestAPowerFailureBeforeADeployLosesNoCommand(t *testing.T) {
+	withBuilds(t, 1, func(_ *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		b.leader()
+		time.Sleep(5 * time.Second) // virtual: the record names the build
+		b.submit(1, 3)
+		b.killAll((*disktest.Disk).Crash)
+		startAllWith[jobWithoutTrace](b)
+		b.refuses(1)
+		b.stopAll()
+		startAllWith[firstJob](b)
+		b.allServe(3)
+	})
 }
 
 // copyingQueue decodes a copy of each command, as one that unpacks it would.

@@ -38,9 +38,26 @@ func (n *Node) beginTerm(number uint64) (_ *Term, end func()) {
 			err = n.applier.Look(func() { ids = n.applier.Replica.SessionsBetween(from, to) })
 			return ids, err
 		},
-		Read: n.Read,
+		Offset: n.termOffset,
+		Read:   n.Read,
 	})
 	return &Term{node: n, term: t}, t.End
+}
+
+// entriesPerMillisecond is far more than a log can commit. With it, an offset fits
+// into an int64 until the year 2248.
+const entriesPerMillisecond = 1 << 20
+
+// termOffset keeps Term.Index above that of the cluster from which this one was restored or
+// recovered, whose last entries it lacks. The offset follows the log's time, which is the
+// same on all nodes, and never falls.
+func (n *Node) termOffset() (offset uint64, err error) {
+	// Until the upgrade is final, the next leader may be of release 7, which adds nothing.
+	if n.identity().Origin == "" || !n.host.IsFinal() {
+		return 0, nil
+	}
+	err = n.applier.Look(func() { offset = n.applier.Replica.Time() * entriesPerMillisecond })
+	return offset, err
 }
 
 // Number returns the term, as [Node.Leader] does. With Multi-Paxos, two leaders
@@ -54,6 +71,9 @@ func (t *Term) Number() uint64 {
 
 // Index returns the log index at which the term began. It is greater than that
 // of every earlier Term of the cluster, so it can serve as a fencing token.
+//
+// A restored or recovered cluster adds a number that follows the wall clock, so the
+// token also exceeds those of the cluster that it replaces.
 func (t *Term) Index() uint64 {
 	if t.term == nil {
 		return 0

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/datadir"
@@ -26,16 +25,10 @@ func checkReplay(_ context.Context, c Config) (removal, error) {
 		if err != nil {
 			return removal{}, err
 		}
-		names, err := dir.Names()
-		if err != nil {
-			return removal{}, err
-		}
-		if slices.Contains(names, datadir.ResultsFile) {
-			dirs = append(dirs, dir)
-		}
+		dirs = append(dirs, dir)
 	}
 	if len(dirs) == 0 {
-		return removal{}, errors.New("the node has no record of results")
+		return removal{}, errors.New("the node has no log to replay")
 	}
 	remove := func() (err error) {
 		for _, dir := range dirs {
@@ -44,7 +37,8 @@ func checkReplay(_ context.Context, c Config) (removal, error) {
 		return err
 	}
 	return removal{
-		what: "the record of each result that the next start computes differently",
+		what: "the record of each result that the next start computes differently, " +
+			"and each command without a record that it cannot decode",
 		risk: "The state may then contradict what callers were told: a command that has failed may take effect, or the reverse.\n" +
 			"All nodes must run builds with the same results.",
 		remove: remove,

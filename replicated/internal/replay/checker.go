@@ -30,6 +30,8 @@ type Refusal struct {
 	Index uint64
 	// Reason is the decoder's complaint.
 	Reason string
+	// IsDoubt means that no node has a record, so the command may not have been executed.
+	IsDoubt bool
 
 	command command
 }
@@ -306,17 +308,27 @@ func (c *Checker) checkUndecodable(r result, reason string, proposed bool) error
 		// The other commands of a shared entry may still have other results than at first.
 		first := c.config.Journal.add(cmd.index, r.Loose)
 		return c.compare(r, first)
+	case c.config.Journal.accepts(cmd.index):
+		// The operator's decision holds for the next start too, and for the peers.
+		c.config.Journal.add(cmd.index, r.Loose)
+		c.countSkipped(cmd, reason)
+	case c.config.Journal.doubts(cmd.index):
+		return &Refusal{Index: cmd.index, Reason: reason, IsDoubt: true, command: cmd}
 	default:
 		// A guess must not become the evidence of the next start, or of a peer.
 		c.config.Journal.add(cmd.index, 0)
-		for range cmd.count() {
-			c.countSkipped(cmd.index, reason)
-		}
+		c.countSkipped(cmd, reason)
 	}
 	return nil
 }
 
-func (c *Checker) countSkipped(index uint64, reason string) {
+func (c *Checker) countSkipped(cmd command, reason string) {
+	for range cmd.count() {
+		c.countOneSkipped(cmd.index, reason)
+	}
+}
+
+func (c *Checker) countOneSkipped(index uint64, reason string) {
 	c.mu.Lock()
 	c.report.Skipped++
 	if c.report.Skipped == 1 {

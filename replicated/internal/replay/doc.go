@@ -13,8 +13,10 @@
 //  3. The leader's record.
 //  4. The records of the other voters.
 //
-// If one of them shows an execution, the node refuses to continue. If none has a result,
-// the command is skipped as earlier releases did, and reported.
+// If one of them shows an execution, the node refuses to continue. If none has a result, it
+// also refuses a command that was in its log when another build ran, until the operator
+// accepts the loss. It skips any other command, and reports that. Otherwise one bad command
+// that is in flight when the leader crashes would stop a healthy cluster.
 //
 // By rule 2, the leader waits for no node before it skips a command that it has
 // proposed. If the followers run a build that executes that command, the

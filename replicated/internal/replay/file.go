@@ -30,7 +30,7 @@ import (
 //	2 bytes   the position of that command in its frame
 //
 // One further frame, the stamp, says which hashes an earlier release may have recorded:
-// see old_formats.go.
+// see old_formats.go. Others name a build: see build.go.
 //
 // Writes are not synced at once, so a crash can tear the end. Reading stops at the first
 // invalid frame, and the next write overwrites it.
@@ -63,6 +63,8 @@ type file struct {
 	exactUntil uint64
 	// stamped means that the valid frames include the stamp.
 	stamped bool
+	// build is the last one that the file names, or 0. Only load sets it.
+	build Build
 }
 
 func newFile(dir disk.Folder, owner []byte) *file {
@@ -95,7 +97,7 @@ func (f *file) load(r *record) (invalid int64, err error) {
 			return size - f.size, err
 		}
 		f.size += int64(len(frame))
-		if f.loadStamp(frame) {
+		if f.loadBuild(frame) || f.loadStamp(frame) {
 			continue
 		}
 		if len(frame) == remarkSize {

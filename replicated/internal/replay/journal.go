@@ -23,6 +23,9 @@ type JournalConfig struct {
 	// of a running node, or 0.
 	Snapshot    uint64
 	SnapshotNow func() uint64
+	// LogEnd is the last index of the log at the start.
+	LogEnd uint64
+	Build  Build
 	// Groups returns how many groups the process runs.
 	Groups  func() int
 	Stopped <-chan struct{}
@@ -39,6 +42,8 @@ type Journal struct {
 	synced chan error
 	// acceptedUntil is the last index whose result the replay may change, or 0.
 	acceptedUntil uint64
+	// doubtedUntil is the last index that another build may have applied, or 0.
+	doubtedUntil uint64
 
 	mu     sync.Mutex
 	record record
@@ -49,6 +54,8 @@ type Journal struct {
 	outdated bool
 	// frozen means that the record no longer changes: see Contradict.
 	frozen bool
+	// isBuildWritten means that the file names this build.
+	isBuildWritten bool
 
 	// writing is held during an append, but not while a sync is in progress. It guards
 	// the other fields, and is taken before mu.
@@ -87,12 +94,16 @@ func OpenJournal(rt *sched.Scheduler, c JournalConfig) (*Journal, error) {
 			datadir.ResultsFile, c.GroupID, err)
 	}
 	j.written = j.record.last()
+	j.isBuildWritten = c.Build != 0 && c.Build == j.file.build
+	if !j.isBuildWritten {
+		j.doubtedUntil = c.LogEnd
+	}
 	consents, err := takeConsent(c.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("replicated: group %d: %w", c.GroupID, err)
 	}
 	if consents {
-		j.acceptedUntil = j.record.last()
+		j.acceptedUntil = max(j.record.last(), c.LogEnd)
 	}
 	if invalid > 0 {
 		c.Logger.Info("the record of results has a torn or corrupt end, so later results are not compared",

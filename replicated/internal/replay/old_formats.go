@@ -16,17 +16,25 @@ import (
 const stampIndex = math.MaxUint64
 
 // stamp returns that frame.
-func (f *file) stamp() []byte {
+func (f *file) stamp() []byte { return f.stampOf(f.exactUntil) }
+
+// stampOf returns a frame with the index stampIndex, and one number.
+func (f *file) stampOf(number uint64) []byte {
 	b := binary.BigEndian.AppendUint64(nil, stampIndex)
 	b = binary.BigEndian.AppendUint32(b, 1)
-	b = binary.BigEndian.AppendUint64(b, f.exactUntil)
+	b = binary.BigEndian.AppendUint64(b, number)
 	return binary.BigEndian.AppendUint32(b, crc32.Update(f.seed, castagnoli, b))
+}
+
+// isStamp reports whether a valid frame is one of stampOf.
+func isStamp(frame []byte) bool {
+	// A remark has other numbers in place of the index, and no hash.
+	return len(frame) != remarkSize && binary.BigEndian.Uint64(frame) == stampIndex
 }
 
 // loadStamp reads a valid frame if it is the stamp, and reports whether it is.
 func (f *file) loadStamp(frame []byte) bool {
-	// A remark has other numbers in place of the index, and no hash.
-	if len(frame) == remarkSize || binary.BigEndian.Uint64(frame) != stampIndex {
+	if !isStamp(frame) {
 		return false
 	}
 	f.exactUntil = binary.BigEndian.Uint64(frame[headerSize:])

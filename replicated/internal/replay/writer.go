@@ -122,7 +122,8 @@ func (j *Journal) takeFrames(whole bool) []byte {
 		from = max(from, j.written)
 	}
 	j.written = j.record.last()
-	return j.file.encode(&j.record, from)
+	frames := j.file.encode(&j.record, from)
+	return append(frames, j.buildFrame(whole)...)
 }
 
 // sync makes the record durable. It replaces a file that has failed, is outdated, or is

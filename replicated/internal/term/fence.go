@@ -46,6 +46,12 @@ func (t *Term) openSession(ctx context.Context, registration string) (rsm.Outcom
 		return own, err
 	}
 
+	// The entries below are applied only if no later term has begun. So this offset is not
+	// above that of any later term.
+	offset, err := t.config.Offset()
+	if err != nil {
+		return rsm.Outcome{}, err
+	}
 	earlier, err := t.config.SessionsBetween(openMark, closedMark)
 	if err != nil {
 		return rsm.Outcome{}, err
@@ -65,7 +71,7 @@ func (t *Term) openSession(ctx context.Context, registration string) (rsm.Outcom
 	// The ID of a session is the index of its registration. The fencing token must
 	// not change when the session is replaced.
 	if t.index == 0 {
-		t.index = own.Session
+		t.index = offset + own.Session
 	}
 	return own, nil
 }

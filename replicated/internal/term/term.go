@@ -42,6 +42,9 @@ type Config struct {
 
 	// SessionsBetween is that of the node's rsm.Replica. It fails if the node stops.
 	SessionsBetween func(from, to uint64) ([]uint64, error)
+	// Offset returns what Index adds to the log index. It never falls as entries are applied,
+	// and fails if the node stops.
+	Offset func() (uint64, error)
 	// Read performs a linearizable read.
 	Read func(ctx context.Context, f func()) error
 }
@@ -79,8 +82,8 @@ func New(rt *sched.Scheduler, number uint64, c Config) *Term {
 // Number returns the number of the term.
 func (t *Term) Number() uint64 { return t.number }
 
-// Index returns the log index at which the term began. It is known once Run has
-// called its function.
+// Index returns the log index at which the term began, plus Config.Offset. It is known
+// once Run has called its function.
 func (t *Term) Index() uint64 { return t.index }
 
 // Leading returns a context that ends with the term.

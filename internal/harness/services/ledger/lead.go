@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -20,11 +21,15 @@ var leadSetting = service.Choice("lead", "off off on")
 
 var markTerm = sched.NewMark("application: a leader's function starts")
 
+// tokenUnit divides what a restored cluster adds to Term.Index. No simulated log is that long.
+const tokenUnit = 1 << 20
+
 // term is one call of the function that is passed to Lead.
 type term struct {
 	// Indexes are comparable only between two restores.
 	restores int
-	index    uint64
+	index    uint64 // in the log
+	token    uint64 // Term.Index
 	client   *service.Client
 	running  bool
 }
@@ -63,7 +68,7 @@ func (w *full) lead(c *service.Client) {
 						if last.running {
 							w.Failf(api, "%s runs the function of Lead twice at once", c.Name)
 						}
-						last = &term{w.ledgers[group].restores, t.Index(), c, true}
+						last = &term{w.ledgers[group].restores, t.Index() % tokenUnit, t.Index(), c, true}
 						w.runTerm(ctx, group, last, t)
 					})
 					return nil
@@ -87,10 +92,21 @@ func inThread(c *service.Client, f func()) {
 	}
 }
 
+// checkToken demands that the tokens of one cluster are in the order of its log.
+func (w *full) checkToken(own, latest *term) {
+	if latest == nil || latest.restores != own.restores {
+		return
+	}
+	if cmp.Compare(own.token, latest.token) != cmp.Compare(own.index, latest.index) {
+		w.Failf(fenced, "the terms at the indexes %d and %d have the tokens %d and %d", latest.index, own.index, latest.token, own.token)
+	}
+}
+
 // runTerm sends bursts of commands, so that a deposed leader's log can be longer
 // than that of its successor. The calls do not end with the term's context.
 func (w *full) runTerm(ctx context.Context, group int, own *term, t *replicated.Term) {
 	c, l := own.client, w.ledgers[group]
+	w.checkToken(own, l.terms.latest)
 	if l.terms.latest == nil || l.terms.latest.restores != own.restores || l.terms.latest.index < own.index {
 		l.terms.latest = own
 	}
@@ -98,8 +114,8 @@ func (w *full) runTerm(ctx context.Context, group int, own *term, t *replicated.
 		w.Failf(api, "%s runs the function of Lead for term %d, but knows only %+v", c.Name, t.Number(), now)
 	}
 	c.Scheduler.Reach(markTerm)
-	if s, err := status(c, group); err == nil && s.Applied < t.Index() {
-		w.Failf(api, "%s runs the function of Lead for the term at index %d as %q", c.Name, t.Index(), s)
+	if s, err := status(c, group); err == nil && s.Applied < own.index {
+		w.Failf(api, "%s runs the function of Lead for the term at index %d as %q", c.Name, own.index, s)
 	}
 	for c.Linger(ctx, w.Election()); ctx.Err() == nil; c.Linger(ctx, w.Election()*(1+w.Elapsed()/(30*time.Second))) {
 		for left := 1 << c.Rand().IntN(6); left > 0 && !w.Calm(); left-- {
