@@ -49,7 +49,8 @@ type Config struct {
 	// MembersChange allows the nodes in Peers to differ from the last start.
 	// Use it only if no group needs a majority, as with counters and failure
 	// detectors. Otherwise consensus could decide two different values, because
-	// majorities of two different node lists need not intersect.
+	// majorities of two different node lists need not intersect. So Ben-Or and Paxos
+	// Commit refuse such a host.
 	MembersChange bool
 	// AnyPeer lets any node of the cluster connect to a host with
 	// MembersChange, even one that is not in Peers. The host advertises its own

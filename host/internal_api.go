@@ -1,6 +1,7 @@
 package host
 
 import (
+	"errors"
 	"net"
 	"sync/atomic"
 	"time"
@@ -29,6 +30,14 @@ func (a internalAPI) CompareClusters(rivals []clusterid.Report) error {
 		return nil
 	}
 	return a.host.admission.CompareClusters(rivals)
+}
+
+func (a internalAPI) RequireFixedMembers() error {
+	if !a.host.config.MembersChange {
+		return nil
+	}
+	return errors.New("the host has MembersChange, with which consensus could decide two values: " +
+		"remove that setting, or run this service on a host of its own")
 }
 
 func (a internalAPI) Waiting() error { return a.host.lobby.Waiting() }

@@ -12,6 +12,7 @@ import (
 	counter "github.com/tenet-go/tenet/counter/group"
 	counters "github.com/tenet-go/tenet/counter/named/group"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	paxoscommit "github.com/tenet-go/tenet/twopc/paxoscommit/group"
@@ -142,6 +143,16 @@ func TestServicesWithFixedMembersRefuseANodeThatJoins(t *testing.T) {
 }
 
 // A backup has one state machine, so the counters of the restored node begin at zero.
+func TestConsensusRefusesAHostWhoseMembersChange(t *testing.T) {
+	h, err := host.Open(host.Config{ID: 1, Cluster: "tenet", Folder: disktest.New(1).Folder(), MembersChange: true})
+	require.NoError(t, err)
+	defer h.Close()
+	_, err = benor.Start(h, benor.Config{ID: 1})
+	require.ErrorContains(t, err, "MembersChange")
+	_, err = paxoscommit.Start(h, paxoscommit.Config{ID: 2})
+	require.ErrorContains(t, err, "MembersChange")
+}
+
 func TestSeveralServicesStartOnARestoredNode(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {
 		programs := s.startPrograms()

@@ -12,11 +12,10 @@ import (
 // not belong to the log in the data directory. A node without other members also
 // fails with it if the database is missing or corrupt.
 //
-// An initial member of a restored or recovered cluster does not fail: it
-// overwrites any database with its snapshot. Other nodes that have a snapshot
-// do so unless the database is that of another cluster or group. A recovered
-// node that is still the only member continues from the database that it had
-// before [Recover].
+// A node that has a snapshot does not fail, but overwrites the database, unless
+// that belongs to another cluster or group. So start a restored node with an empty
+// database. A recovered node that is still the only member continues from the
+// database that it had before [Recover].
 //
 // A node that replaces another and keeps its database gets this error if no
 // peer that responds remembers the predecessor.

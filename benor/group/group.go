@@ -20,6 +20,7 @@ import (
 	"github.com/tenet-go/tenet/benor"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -50,6 +51,9 @@ type Decision struct {
 // host.Config.MembersChange. The node votes even if Propose is never called.
 func Start(h *host.Host, c Config) (_ *Decision, err error) {
 	defer func() { err = h.Retract(err) }()
+	if err := h.Internal(private.Key{}).RequireFixedMembers(); err != nil {
+		return nil, fmt.Errorf("benor: %w", err)
+	}
 	id := h.Identity()
 	switch {
 	case id.Joined():

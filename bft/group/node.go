@@ -31,7 +31,7 @@ type Config struct {
 	Members Membership
 	// Key is the private key of one of Members.Nodes. It determines the node ID.
 	Key ed25519.PrivateKey
-	// Dir is the data directory. It is created if it does not exist. A node that
+	// Dir is the data directory. [Init] prepares it for the first start. A node that
 	// has lost it, or runs on an old copy, counts as one of the f faulty nodes.
 	Dir string
 	// Listen is the listen address. "" means the node's address in Members.
@@ -115,6 +115,10 @@ func Start(app rsm.StateMachine, c Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := n.checkInit(&c); err != nil {
+		n.cancel()
+		return nil, err
+	}
 	hc := host.Config{
 		ID: n.id, Cluster: n.keys.Cluster, Dir: c.Dir, Listen: cmp.Or(c.Listen, n.addresses[n.id-1]), Peers: map[machine.NodeID]string{},
 		SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: peerNetwork{n.endpoint, n.serve}, Byzantine: true,
@@ -142,6 +146,7 @@ func Start(app rsm.StateMachine, c Config) (*Node, error) {
 		n.cancel()
 		return nil, errors.Join(err, n.host.Close())
 	}
+	c.dropInitMark()
 	n.decoding.open(n.checkpoints.store.folder)
 	n.started.Store(true)
 	n.running.Go(n.rt, n.execute)

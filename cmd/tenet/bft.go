@@ -22,9 +22,9 @@ func newBFT() *cobra.Command {
 		Use:   "bft",
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
-		Short: "Create keys for a Byzantine fault tolerant cluster, and verify proofs",
+		Short: "Create a Byzantine fault tolerant cluster, and verify proofs",
 	}
-	command.AddCommand(newBFTKeys(), &cobra.Command{
+	command.AddCommand(newBFTKeys(), newBFTInit(), &cobra.Command{
 		Use:     "key FILE",
 		Short:   "Create one private key, and print its public key for the membership file",
 		Example: "  tenet bft key node.key",
@@ -46,6 +46,29 @@ hexadecimal text from a node's log. The exit code is 0 if it is valid, and 1 if 
 		RunE: verifyBFTProof,
 	})
 	return command
+}
+
+func newBFTInit() *cobra.Command {
+	return &cobra.Command{
+		Use:   "init DIR",
+		Short: "Prepare the data directory of a node of a new cluster",
+		Long: `A node does not start on an empty directory, because its volume may not be mounted. Run init once
+for each node of a cluster with new keys, as the node's user. Never put it into a start-up script.`,
+		Example: "  tenet bft init /var/lib/ledger",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(command *cobra.Command, args []string) error {
+			existed, err := group.Init(group.Config{Dir: args[0]})
+			if err != nil {
+				return err
+			}
+			outcome := "is ready for the node's first start"
+			if existed {
+				outcome = "has a node's data, so nothing was changed"
+			}
+			_, err = fmt.Fprintln(command.OutOrStdout(), args[0], outcome)
+			return err
+		},
+	}
 }
 
 func newBFTKeys() *cobra.Command {

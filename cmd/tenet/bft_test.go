@@ -47,3 +47,13 @@ func TestBFTKeysAreUsablePrivateAndNeverOverwritten(t *testing.T) {
 	require.Equal(t, exitViolated, code)
 	require.Contains(t, out, "invalid")
 }
+
+func TestBFTInitCanBeRepeated(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "data")
+	for range 2 {
+		code, out, errs := tenet(t, "", "bft", "init", dir)
+		require.Zero(t, code, errs)
+		require.Contains(t, out, "is ready for the node's first start")
+	}
+	require.DirExists(t, filepath.Join(dir, "initialized"))
+}

@@ -18,7 +18,7 @@ import (
 )
 
 // memberEdit is what a command does to a group. In a kv/cluster it makes the
-// change store instead, unless that is nil or --group is given.
+// change store instead, unless that is nil.
 type memberEdit struct {
 	group func(context.Context, *replicated.Client) error
 	store *storeChange
@@ -48,7 +48,8 @@ func onMembers(command *cobra.Command, parse func(string) (memberEdit, error)) *
 		defer cancel()
 		defer sayWaiting(command, timeout)()
 		done := false
-		if edit.store != nil && !command.Flags().Changed("group") {
+		if edit.store != nil {
+			edit.store.hasGroup = command.Flags().Changed("group")
 			err = to.onStore(ctx, args, func(ctx context.Context, c *cluster.Client) error {
 				err := edit.store.run(ctx, c, args, to.client())
 				for _, m := range c.Shards().Layout().Members { // the listed node may be gone
@@ -56,9 +57,8 @@ func onMembers(command *cobra.Command, parse func(string) (memberEdit, error)) *
 				}
 				return err
 			})
-			if done = err == nil; errors.Is(err, errFirstShard) {
-				fmt.Fprintln(command.ErrOrStderr(), "note:", err)
-			} else if !done && !errors.Is(err, cluster.ErrNotStore) {
+			done = err == nil
+			if !done && !errors.Is(err, errOneShard) && !errors.Is(err, cluster.ErrNotStore) {
 				return err
 			}
 		}
@@ -178,7 +178,7 @@ never used. ADDRESS is the address of any member. The node is a learner until it
 and then a voter. If it cannot apply the log, the command fails with the node's reason. After that
 or a timeout, the node may remain a learner: fix the cause and add it again, or remove it.
 
-A kv/cluster also moves its keys, unless --group selects one shard. With --replace, it removes
+A kv/cluster also moves its keys, and refuses --group, --learner and --witness. With --replace, it removes
 other nodes in the same change, which may be down. It takes several new nodes, separated by commas.`,
 		Example: `  tenet node add 4=10.0.0.4:7001 10.0.0.1:7001
   tenet node add --replace 4,5 6=10.0.0.6:7001,7=10.0.0.7:7001 10.0.0.1:7001`,
@@ -224,7 +224,7 @@ func newNodeRemove() *cobra.Command {
 		Short: "Remove a node from a running cluster",
 		Long: `The node may be the leader, and may be down. If it is running, it stops. Its ID cannot be reused.
 Remove waits while the leader cannot reach a majority of the remaining nodes. A kv/cluster first
-moves the node's keys to the others, unless --group selects one shard.
+moves the node's keys to the others.
 
 ID may be several IDs, separated by commas. A kv/cluster removes them in one change, which waits for
 all nodes that stay: list every dead node. Other clusters remove them one at a time, in that order.`,

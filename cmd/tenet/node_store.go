@@ -19,7 +19,6 @@ import (
 	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
-	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -42,64 +41,58 @@ type storeChange struct {
 	add    []cluster.Member
 	// ofKind is set if the change adds a learner or witness, or promotes a learner.
 	ofKind bool
+	// hasGroup is set if the command selects one shard.
+	hasGroup bool
 }
 
-// errFirstShard means that the caller must make the change in group 1. That is how
-// a store without a replication factor gets what cluster.Store.Change cannot do.
-var errFirstShard = errors.New("this changes only the first shard of the kv/cluster, and not the owners of its eventual keys; see docs/operate/membership.md")
+// errOneShard means that the caller must make the change in the selected group.
+var errOneShard = errors.New("the change concerns one shard")
 
+var errWholeStore = errors.New("a kv/cluster changes its members as a whole, and has no witnesses or learners of your choice: " +
+	"use tenet node add or remove without --group, --learner and --witness; a repeated add completes an earlier one")
+
+// run makes the change. config selects the group that a learner or witness is removed from.
 func (s *storeChange) run(ctx context.Context, c *cluster.Client, addresses []string, config replicated.ClientConfig) error {
-	layout, err := fetchLayout(ctx, addresses, config)
-	if err != nil {
-		return err
+	if s.ofKind {
+		return errWholeStore
 	}
-	static := layout.Version == 0
+	// Release 7 could add these to a store without a replication factor.
+	var extras []machine.NodeID
+	if c.Shards().Layout().Version == 0 {
+		var err error
+		if extras, err = fetchNonVoters(ctx, addresses, config); err != nil {
+			return err
+		}
+	}
+	isOther := func(id machine.NodeID) bool { return !slices.Contains(extras, id) }
+	removesOnlyExtras := len(s.add) == 0 && !slices.ContainsFunc(s.remove, isOther)
+	stays := func(id machine.NodeID) bool { return !slices.Contains(s.remove, id) && indexOfMember(s.add, id) < 0 }
+	oneStays := slices.ContainsFunc(extras, stays)
 	switch {
-	case s.ofKind && static:
-		return errFirstShard
-	case s.ofKind:
-		return errors.New("a kv/cluster with a replication factor chooses its voters, and has no witnesses: use or repeat tenet node add without --learner and --witness")
-	case !static:
-		return s.change(ctx, c)
+	case removesOnlyExtras && (oneStays || s.hasGroup):
+		return errOneShard
+	case s.hasGroup:
+		return errWholeStore
+	case oneStays:
+		return errors.New("a change of the whole kv/cluster would make voters of its learners and witnesses: add or remove them first")
 	}
-	// Change would make voters of the learners and witnesses that stay.
-	oneShard, keeps, removesVoter := len(layout.Shards) == 1, false, false
-	for _, m := range layout.Members {
-		keeps = keeps || m.Kind != replicated.Voter && !slices.Contains(s.remove, m.ID) && indexOfMember(s.add, m.ID) < 0
-		removesVoter = removesVoter || m.Kind == replicated.Voter && slices.Contains(s.remove, m.ID)
-	}
-	switch {
-	case keeps && !removesVoter && (oneShard || len(s.add) == 0):
-		return errFirstShard
-	case keeps:
-		return errors.New("a change of the whole kv/cluster would make voters of its learners and witnesses: promote or remove them first, or use --group")
-	}
-	err = s.change(ctx, c)
-	// There are too few nodes for the eventual keys. Two still are a default quorum.
-	if tooFew := errors.Is(err, replicated.ErrMembers) && !errors.Is(err, replicated.ErrUnknown); tooFew && oneShard && len(s.add) == 0 && len(layout.Members)-len(s.remove) >= 2 {
-		return errFirstShard
-	}
-	return err
+	return s.change(ctx, c)
 }
 
-// fetchLayout returns the map of a store, with the first shard's current members.
-func fetchLayout(ctx context.Context, addresses []string, config replicated.ClientConfig) (shard.Layout, error) {
-	shards, err := shard.Dial(ctx, addresses, config)
+// fetchNonVoters returns the learners and witnesses of a group.
+func fetchNonVoters(ctx context.Context, addresses []string, config replicated.ClientConfig) (ids []machine.NodeID, _ error) {
+	group, err := replicated.Dial(ctx, addresses, config)
 	if err != nil {
-		return shard.Layout{}, err
+		return nil, err
 	}
-	layout := shards.Layout()
-	_ = shards.Close(ctx) // it has no replicas, and so never fails
-	if layout.Version > 0 {
-		return layout, nil
+	defer func() { _ = group.Close() }() // it never fails
+	members, err := group.Members(ctx)
+	for _, m := range members {
+		if m.Kind != replicated.Voter {
+			ids = append(ids, m.ID)
+		}
 	}
-	first, err := replicated.Dial(ctx, addresses, config)
-	if err != nil {
-		return layout, err
-	}
-	defer func() { _ = first.Close() }() // it never fails
-	layout.Members, err = first.Members(ctx)
-	return layout, err
+	return ids, err
 }
 
 // change changes the whole store.

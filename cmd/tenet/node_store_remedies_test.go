@@ -49,13 +49,15 @@ func TestTheRemedyForSeveralDeadNodes(t *testing.T) {
 // checkArrival makes the harmless change: one of a store without learners.
 func TestTheRemedyForAStoreWithALearner(t *testing.T) {
 	sample.Deep(t)
-	for _, remedy := range []string{"promote", "remove"} {
+	for _, remedy := range []string{"add", "remove"} {
 		t.Run(remedy, func(t *testing.T) {
 			s := newStoreSite(t, 4, 0)
 			s.start(5)
-			s.node("add", "--learner", "5="+s.addresses[5])
-			require.Contains(t, s.refused("remove", "4"), "promote or remove them first")
-			s.node(remedy, "5")
+			onFirstShard(t, s.addresses[1], func(c *replicated.Client) error {
+				return c.Add(t.Context(), replicated.Member{ID: 5, Address: s.addresses[5], Kind: replicated.Learner})
+			})
+			require.Contains(t, s.refused("remove", "4"), "add or remove them first")
+			s.node(remedy, map[string]string{"add": "5=" + s.addresses[5], "remove": "5"}[remedy])
 			s.node("remove", "4")
 			s.stop(4)
 			if remedy == "remove" {
@@ -70,7 +72,7 @@ func TestTheRemedyForAStoreWithALearner(t *testing.T) {
 func TestAddCompletesARemovalFromTheFirstShard(t *testing.T) {
 	sample.Deep(t)
 	s := newStoreSite(t, 4, 0)
-	s.node("remove", "--group", "1", "4")
+	onFirstShard(t, s.addresses[1], func(c *replicated.Client) error { return c.Remove(t.Context(), 4) })
 	s.stop(4)
 	require.Contains(t, s.refused("remove", "4"), "node 4 is not a member")
 	s.node("add", "2="+s.addresses[2])

@@ -54,16 +54,37 @@ func TestNodeOnAStoreWithOneShard(t *testing.T) {
 	start(1, 2, 3)
 	start(4)
 	start(5)
-	require.Regexp(t, `\n4 +learner`, do(t, "node", "add", "--learner", "4="+peers[4], peers[1]))
-	require.Regexp(t, `\n4 +learner.*\n5 +voter`, do(t, "node", "add", "5="+peers[5], peers[1]))
-	code, _, errs := tenet(t, "", "node", "remove", "5", peers[1])
-	require.NotEqual(t, exitHolds, code)
-	require.Contains(t, errs, "would make voters")
-	require.NotContains(t, do(t, "node", "remove", "--group", "1", "5", peers[1]), peers[5])
-	require.Regexp(t, `\n4 +voter`, do(t, "node", "promote", "4", peers[1]))
-	for _, id := range []machine.NodeID{4, 3} { // then there are fewer nodes than replicas of an eventual key
-		require.NotContains(t, do(t, "node", "remove", fmt.Sprint(id), peers[1]), peers[id])
+	refused := func(want string, args ...string) {
+		t.Helper()
+		code, _, errs := tenet(t, "", append(append([]string{"node"}, args...), peers[1])...)
+		require.NotEqual(t, exitHolds, code, args)
+		require.Contains(t, errs, want, args)
 	}
+	const whole = "changes its members as a whole"
+	refused(whole, "add", "--learner", "4="+peers[4])
+	refused(whole, "add", "--witness", "4="+peers[4])
+	refused(whole, "add", "--group", "1", "4="+peers[4])
+	refused(whole, "remove", "--group", "1", "3")
+	refused("add --replace", "remove", "3") // there would be fewer nodes than copies of an eventual key
+
+	onFirstShard(t, peers[1], func(c *replicated.Client) error {
+		return errors.Join(
+			c.Add(t.Context(), replicated.Member{ID: 4, Address: peers[4], Kind: replicated.Learner}),
+			c.Add(t.Context(), replicated.Member{ID: 5, Address: peers[5], Kind: replicated.Learner}),
+		)
+	})
+	refused(whole, "promote", "4")
+	refused("would make voters", "add", "4="+peers[4])
+	require.NotContains(t, do(t, "node", "remove", "5", peers[1]), peers[5])
+	require.Regexp(t, `\n4 +voter`, do(t, "node", "add", "4="+peers[4], peers[1]))
+	require.NotContains(t, do(t, "node", "remove", "3", peers[1]), peers[3])
+}
+
+// onFirstShard changes only that shard of a store, as the commands of release 7 could.
+func onFirstShard(t *testing.T, address string, change func(*replicated.Client) error) {
+	client, err := replicated.Dial(t.Context(), []string{address}, replicated.ClientConfig{})
+	require.NoError(t, err)
+	require.NoError(t, errors.Join(change(client), client.Close()))
 }
 
 func TestNodeReplacesAndRemovesTwoDeadNodes(t *testing.T) {

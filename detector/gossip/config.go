@@ -13,9 +13,10 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/detector/internal/mesh"
+	"github.com/tenet-go/tenet/internal/creation"
 )
 
-// Config configures a member. The zero value starts a cluster on port 7946.
+// Config configures a member. Beyond loopback, it needs Cluster or Keys.
 type Config struct {
 	// Name identifies the member, in at most 128 bytes. "" means its address. Of two
 	// running processes with one name, the younger stops with ErrNameTaken.
@@ -32,7 +33,8 @@ type Config struct {
 	// stands for all its addresses. Seeds are resolved and retried for as long as
 	// the member runs. [Node.SetSeeds] replaces them.
 	Seeds []string
-	// Cluster is a label that keeps clusters apart. All members need the same.
+	// Cluster is a label that keeps clusters apart. All members need the same. Without
+	// Keys, a member that listens beyond loopback must have one.
 	//
 	// A process of another cluster with the same label may get the address of a
 	// failed member. It ignores what is sent to that member, with three
@@ -62,6 +64,10 @@ type Config struct {
 	Socket Socket
 }
 
+// NoLabel is the Config.Cluster of a cluster that has run without a label and without keys.
+// A running cluster cannot change its label.
+const NoLabel = "-"
+
 const (
 	defaultListen    = ":7946"
 	defaultSuspicion = 5
@@ -75,7 +81,7 @@ func (c *Config) complete() (*detector.Protocol, *envelope, error) {
 	protocol, protocolErr := detector.New(detector.Config{Interval: c.Interval, Suspicion: cmp.Or(c.Suspicion, defaultSuspicion), Tolerance: tolerance})
 	envelope, keysErr := newEnvelope(c.Cluster, c.Keys)
 	wrong := []error{
-		protocolErr, keysErr, checkSize("Name", len(c.Name), mesh.MaxName), checkSize("Meta", len(c.Meta), mesh.MaxMeta),
+		c.checkLabel(), protocolErr, keysErr, checkSize("Name", len(c.Name), mesh.MaxName), checkSize("Meta", len(c.Meta), mesh.MaxMeta),
 		checkSize("Advertise", len(c.Advertise), mesh.MaxAddr),
 	}
 	if c.Advertise != "" && c.Socket == nil {
@@ -89,6 +95,16 @@ func (c *Config) complete() (*detector.Protocol, *envelope, error) {
 		}
 	}
 	return protocol, envelope, errors.Join(wrong...)
+}
+
+// checkLabel keeps two clusters with default settings from merging for good.
+func (c *Config) checkLabel() error {
+	isLocal := c.Socket != nil || creation.IsLocal(nil, c.Listen)
+	if isLocal || c.Cluster != "" || len(c.Keys) > 0 {
+		return nil
+	}
+	return errors.New("the member listens beyond loopback, and nothing keeps it apart from other clusters: " +
+		"set Cluster to a label of your own, or set Keys; in a cluster that already runs without them, use gossip.NoLabel")
 }
 
 func checkSize(what string, size, limit int) error {

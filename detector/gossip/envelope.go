@@ -39,6 +39,9 @@ func newEnvelope(label string, keys [][]byte) (*envelope, error) {
 	if len(keys) > maxKeys {
 		return nil, fmt.Errorf("there are %d keys, expected at most %d", len(keys), maxKeys)
 	}
+	if label == NoLabel {
+		label = ""
+	}
 	e := &envelope{label: []byte("tenet gossip 1 " + label)}
 	for i, key := range keys {
 		block, err := aes.NewCipher(key)

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -39,8 +40,8 @@ type Config struct {
 	// Peers maps the IDs of members that are known in advance to their addresses.
 	// These addresses override those that the members advertise.
 	Peers map[machine.NodeID]string
-	// Group is the name of the group. "" means "detector". Connections from
-	// members of other groups are rejected.
+	// Group is the name of the group. "" means "detector", but an open group beyond
+	// loopback must have one. Connections from members of other groups are rejected.
 	//
 	// Two open groups with one name merge if a seed of one runs in the other,
 	// and their node IDs differ. The reused address of any other member merges
@@ -81,6 +82,10 @@ func (c *Config) complete() (host.Config, error) {
 		wrong = append(wrong, checkAddress("a seed", seed))
 	}
 	open := c.Address != "" || len(c.Seeds) > 0
+	if open && c.Group == "" && !creation.IsLocal(c.Network, append([]string{c.Address, c.Peers[c.ID], c.Listen}, c.Seeds...)...) {
+		wrong = append(wrong, errors.New("an open group beyond loopback needs a name of its own, or it could merge with another: "+
+			`set Group, or Cluster for tenet.StartDetector; a group that already runs without one has the name "detector"`))
+	}
 	c.Address, c.Group = cmp.Or(c.Address, c.Peers[c.ID]), cmp.Or(c.Group, "detector")
 	peers := map[machine.NodeID]string{}
 	maps.Copy(peers, c.Peers)

@@ -56,7 +56,7 @@ func Example() {
 
 // A new member joins a running group through one of its members.
 func ExampleJoin() {
-	d, err := group.Join(group.Config{ID: 4, Dir: "data/4", Address: "10.0.0.4:7001", Seeds: []string{"10.0.0.1:7001"}})
+	d, err := group.Join(group.Config{Group: "workers", ID: 4, Dir: "data/4", Address: "10.0.0.4:7001", Seeds: []string{"10.0.0.1:7001"}})
 	if err != nil {
 		log.Panic(err)
 	}

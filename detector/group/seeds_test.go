@@ -172,3 +172,8 @@ func TestRequestsToSeedsBackOff(t *testing.T) {
 		require.InDelta(t, 5, requests.Load(), 1, "3 live members, 2 s for each, and a backoff of 8")
 	})
 }
+
+func TestAnOpenGroupBeyondLoopbackNeedsAName(t *testing.T) {
+	_, err := group.Join(group.Config{ID: 1, Dir: t.TempDir(), Address: "192.0.2.1:7001"})
+	require.ErrorContains(t, err, "needs a name of its own")
+}

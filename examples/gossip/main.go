@@ -29,7 +29,7 @@ func main() {
 }
 
 func chat(ctx context.Context, name, listen, seed string, input io.Reader) error {
-	node, err := gossip.Start(gossip.Config{Name: name, Listen: listen, Seeds: []string{seed}})
+	node, err := gossip.Start(gossip.Config{Cluster: "chat", Name: name, Listen: listen, Seeds: []string{seed}})
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ func TestALineArrives(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	seed, err := gossip.Start(gossip.Config{Listen: "127.0.0.1:0"})
+	seed, err := gossip.Start(gossip.Config{Cluster: "chat", Listen: "127.0.0.1:0"})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, seed.Close()) }()
 	messages := seed.Messages(ctx)

@@ -27,6 +27,10 @@ type Host interface {
 	// stops with the returned error.
 	CompareClusters(rivals []clusterid.Report) error
 
+	// RequireFixedMembers returns an error if the host has Config.MembersChange, with which
+	// two majorities of its nodes need not intersect.
+	RequireFixedMembers() error
+
 	// Waiting returns why the node has no cluster, or nil. See Host.AwaitCluster.
 	Waiting() error
 

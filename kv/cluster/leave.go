@@ -38,6 +38,9 @@ func (s *Store) checkMember() error {
 // fence returns an error if the other nodes might never get this node's next write.
 // That includes a new node, which may never be added.
 func (s *Store) fence(ctx context.Context) error {
+	if s.isRemoved.Load() {
+		return s.errOutside()
+	}
 	if s.eventual.InRing() {
 		return nil
 	}
@@ -158,10 +161,7 @@ func (s *Store) awaitLeft(ctx context.Context, c *Client, id machine.NodeID) (bo
 
 // warnOfSilentLeaver logs what becomes of the writes that only a silent node has.
 func (s *Store) warnOfSilentLeaver(id machine.NodeID, err error) {
-	fate := "are lost, so keep it stopped"
-	if s.named != nil {
-		fate = "are missing until it restarts with its name and data"
-	}
-	s.server.Config().Logger.Warn("removing a node that does not respond: causal and eventual writes that only it has "+fate,
+	s.server.Config().Logger.Warn("removing a node that does not respond: causal and eventual writes that only it has "+
+		"are missing until it restarts on its data directory",
 		"removed", id, "error", err)
 }

@@ -52,7 +52,7 @@ func TestChangeOnARemovedNodeReportsTheRemoval(t *testing.T) {
 		ctx := within(t, time.Minute)
 		require.NoError(t, w.at(1).Change(ctx, members(1, 2)...))
 		<-w.at(3).Done()
-		require.ErrorContains(t, w.at(3).Err(), "move its data directory away")
+		require.ErrorContains(t, w.at(3).Err(), "the members have its writes")
 		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2)...), replicated.ErrMembers)
 		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2, 3)...), replicated.ErrRemoved)
 	})

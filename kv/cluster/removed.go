@@ -35,13 +35,16 @@ func (s *Store) explainRemoval(err error) error {
 	if !errors.Is(err, replicated.ErrRemoved) {
 		return err
 	}
-	if s.named == nil {
-		return fmt.Errorf("cluster: node %d was %w: to reuse this machine, move its data directory away, "+
-			"and join with a new node ID. If the node was unreachable during its removal, "+
-			"that directory may have the only copy of causal and eventual writes", s.id, replicated.ErrRemoved)
+	switch {
+	case s.named != nil:
+		return fmt.Errorf("cluster: node %d was %w: restart it on its data directory, "+
+			"and it hands over its writes and joins with a new node ID", s.id, replicated.ErrRemoved)
+	case s.deliveryErr == nil:
+		return fmt.Errorf("cluster: node %d was %w, and the members have its writes: "+
+			"to reuse this machine, join with a new node ID and an empty data directory", s.id, replicated.ErrRemoved)
 	}
-	return fmt.Errorf("cluster: node %d was %w: restart it on its data directory, "+
-		"and it hands over its writes and joins with a new node ID", s.id, replicated.ErrRemoved)
+	return fmt.Errorf("cluster: node %d was %w, and its data directory may have the only copy of causal and eventual writes: %s",
+		s.id, replicated.ErrRemoved, s.deliveryErr.Error())
 }
 
 func isShardGroup(group uint64) bool {
@@ -56,7 +59,7 @@ func (c *Config) causalCourier(h *host.Host) (roster.Courier, error) {
 }
 
 func (c *Config) eventualCourier(h *host.Host) (roster.Courier, error) {
-	store, err := eventual.StartNamed(private.Key{}, h, c.eventual())
+	store, err := eventual.StartInCluster(private.Key{}, h, c.eventual())
 	if err != nil {
 		return nil, err
 	}

@@ -90,6 +90,12 @@ type Store struct {
 	// censuses find the causal writes that are lost.
 	censuses censuses
 
+	// isRemoved is set when a node with an ID begins to deliver its writes. endOpen ends that,
+	// and deliveryErr is its result once done is closed.
+	isRemoved   atomic.Bool
+	endOpen     context.CancelFunc
+	deliveryErr error
+
 	// done is closed when the nodes of all shards have stopped, and then the rest.
 	done       chan struct{}
 	background sched.WaitGroup
@@ -142,11 +148,17 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		stopped = s.first.Done() // a node that is removed while it joins may be in no other shard
 		s.background.Go(s.rt, s.named.run)
 	}
+	open, endOpen := context.WithCancel(context.Background())
+	s.endOpen = endOpen
 	s.background.Go(s.rt, func() {
 		defer close(s.done)
 		<-sched.Wait(s.rt, stopped)
+		// A named node does that at its next start, before it erases its data.
+		if s.named == nil && errors.Is(s.first.Err(), replicated.ErrRemoved) {
+			s.deliveryErr = s.deliver(open)
+		}
 		if !s.closing.Load() {
-			s.closeWeak() // a removed node has no more writes to hand over
+			s.closeWeak()
 		}
 	})
 	if err := s.completeRestore(ctx, &c.Config); err != nil {
@@ -205,12 +217,7 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 	if s.causal, err = causal.Start(h, causal.Config{ID: causalGroup, Logger: c.Logger}); err != nil {
 		return err
 	}
-	if s.named != nil {
-		s.eventual, err = eventual.StartNamed(private.Key{}, h, c.eventual())
-	} else {
-		s.eventual, err = eventual.Start(h, c.eventual())
-	}
-	if err != nil {
+	if s.eventual, err = eventual.StartInCluster(private.Key{}, h, c.eventual()); err != nil {
 		return err
 	}
 	s.fewestMembers = s.eventualQuorums(0).Replicas
@@ -308,6 +315,7 @@ func (s *Store) Close(ctx context.Context) error {
 	}
 	s.running.Store(false)
 	s.closing.Store(true)
+	s.endOpen()
 	soon, cancel := s.rt.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
 	s.rt.Go(func() { // closeBelow ends it if the disk hangs

@@ -248,6 +248,7 @@ func (s *Server) prepare() {
 			}
 		}
 		if err == nil {
+			s.keepEtcdOut()
 			close(s.ready)
 			return
 		}

@@ -131,11 +131,13 @@ func TestStoreOnDiskSurvives(t *testing.T) {
 	require.NoError(t, replicated.Recover(c.configs[0].Node))
 	renumbered()
 
-	// A database that was left in the directory gives way to the backup.
+	// The backup does not overwrite a database of another cluster.
 	left := c.configs[0].Node.Dir
 	c.configs[0].Node.Dir = t.TempDir()
 	require.NoError(t, os.Rename(filepath.Join(left, storeDir), filepath.Join(c.configs[0].Node.Dir, storeDir)))
 	require.NoError(t, replicated.Restore(c.configs[0].Node, &backup))
+	require.ErrorIs(t, c.try(0), replicated.ErrDatabase)
+	require.NoError(t, os.RemoveAll(filepath.Join(c.configs[0].Node.Dir, storeDir)))
 	renumbered()
 
 	c.configs[0].Node.Dir = left

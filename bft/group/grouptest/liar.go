@@ -18,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 	"github.com/tenet-go/tenet/bft/group/internal/hook"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -84,6 +85,8 @@ type liar struct {
 	// seldom helps two correct nodes to leave the third behind.
 	restraint int
 }
+
+func (l *liar) IsLocal() bool { return creation.IsSimulatedLoopback(l.Network) }
 
 func (l *liar) Scheduler() *sched.Scheduler { return sched.Of(l.Network) }
 

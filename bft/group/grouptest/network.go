@@ -19,6 +19,9 @@ import (
 // this process has made. In the simulator, it also does without TLS.
 type prepared struct{ transport.Network }
 
+// IsLocal lets the nodes of a simulation start without group.Init.
+func (prepared) IsLocal() bool { return true }
+
 func (n prepared) Scheduler() *sched.Scheduler { return sched.Of(n.Network) }
 
 func (n prepared) Hooks(keys *format.Keys) hook.Set {

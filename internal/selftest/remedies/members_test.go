@@ -69,7 +69,7 @@ var _ = register(
 		on:     []service{onNamedStore},
 		nodes:  4,
 		cause: func(w *world) {
-			// This is "tenet node remove --group 1".
+			// This is "tenet node remove --group 1" of release 7.
 			first := w.node(1).(storeNode).Shards().Nodes()[0]
 			w.must(first.Remove(w.ctx(), w.node(4).(storeNode).Status().ID))
 			w.refused(w.awaitFailure(4))

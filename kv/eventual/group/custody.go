@@ -29,7 +29,7 @@ const (
 	reunionTime = 10 * time.Second
 )
 
-// custody is the state of a node that was started by [StartNamed].
+// custody is the state of a node that was started by [StartInCluster].
 type custody struct {
 	mu sync.Mutex
 	// absent is set unless the node has been in contact with its whole ring ever since
@@ -54,9 +54,9 @@ type handoff struct {
 	owner     machine.NodeID
 }
 
-// StartNamed is [Start] for Tenet's own kv/cluster, on a node that erases its data after a
-// removal. That node calls [Store.Deliver] first.
-func StartNamed(_ private.Key, h *host.Host, c Config) (*Store, error) {
+// StartInCluster is [Start] for Tenet's own kv/cluster, whose nodes call [Store.Deliver] after
+// their removal.
+func StartInCluster(_ private.Key, h *host.Host, c Config) (*Store, error) {
 	// Nothing shows how long the node was down.
 	return start(h, c, &custody{absent: true})
 }

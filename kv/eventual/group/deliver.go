@@ -21,7 +21,7 @@ var errInRing = errors.New("the node is still in the ring: " +
 
 // Deliver is for Tenet's own kv/cluster. A node that has been removed calls it to wait
 // until the owners have its keys, tombstones and hints. From then on, the node
-// coordinates no writes. The store must be one of [StartNamed].
+// coordinates no writes. The store must be one of [StartInCluster].
 //
 // A doubt is the reason why the node must keep its files nevertheless: the owners may
 // have dropped values, and no further call would change that.

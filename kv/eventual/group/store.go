@@ -57,7 +57,7 @@ type Store struct {
 	expectsReturns atomic.Bool
 	// wantedReplicas is Config.Replicas, which may be 0.
 	wantedReplicas int
-	// custody is nil unless the store was started by StartNamed.
+	// custody is nil unless the store was started by StartInCluster.
 	custody *custody
 	// lost has a []int of the partitions that were salvaged without any previous owner.
 	lost atomic.Value

@@ -26,8 +26,8 @@ func (d *Database) Resume(s *Startup) error {
 	text, readErr := rsm.Owner(c.App)
 	stored := owner(text).detached(s.Identity)
 	foreign := readErr == nil && stored != "" && stored.isForeign(c.GroupID, s.DirectoryIDs())
-	// Another cluster may still need a foreign database, so only a backup overwrites it.
-	if foreign && !s.restoresBackup() {
+	// Another cluster may still need a foreign database.
+	if foreign && !d.hasRecordsOfABackup(s) {
 		return fmt.Errorf("replicated: %w: it belongs to %s, which is not a known replica of group %d "+
 			"in this cluster; correct the paths, or delete the database if no cluster needs it; "+
 			"see docs/operate/failures.md", ErrMismatch, stored.directory(), c.GroupID)
@@ -59,6 +59,13 @@ func (d *Database) Resume(s *Startup) error {
 	d.rt.Reach(c.Resumed)
 	c.Logger.Info("resuming from the application's database", "group", c.GroupID, "index", c.Applier.Reached())
 	return nil
+}
+
+// hasRecordsOfABackup reports whether foreign records may have come with a backup, whose
+// Restore was interrupted. They stay until the first commit.
+func (d *Database) hasRecordsOfABackup(s *Startup) bool {
+	incomplete, err := d.config.Directory.ReadIncomplete(private.Key{}, d.config.GroupID)
+	return err == nil && incomplete && s.restoresBackup()
 }
 
 // checkReadable returns an error unless the database is complete and its records can

@@ -99,8 +99,11 @@ func TestResumeDecides(t *testing.T) {
 		"that of another cluster": {
 			startup: Startup{Identity: own, Log: withSnapshot}, owner: identity(1, 9), refused: "not a known replica",
 		},
-		"that of the cluster that a backup replaces": {
-			startup: Startup{Identity: recovered, Log: withSnapshot}, owner: identity(1, 9), overwritten: "it belongs to",
+		"that of another cluster, after a restore": {
+			startup: Startup{Identity: recovered, Log: withSnapshot}, owner: identity(1, 9), refused: "not a known replica",
+		},
+		"with the records that an interrupted restore has brought along": {
+			startup: Startup{Identity: recovered, Log: withSnapshot}, owner: identity(1, 9), incomplete: true, overwritten: "interrupted",
 		},
 		"a copy from before a recovery": {
 			startup: Startup{Identity: recovered, Members: both}, owner: own, refused: "before the cluster was recovered",

@@ -55,9 +55,7 @@ func (s *Startup) canRefetch() bool {
 	return s.joins() || repairs || s.hasOthers()
 }
 
-// restoresBackup reports whether the node may be starting from a backup. That replaces
-// the database of the lost cluster. It may also bring that cluster's records along,
-// which stay until the first commit.
+// restoresBackup reports whether the node may be starting from a backup.
 func (s *Startup) restoresBackup() bool {
 	return s.Identity.Origin != "" && checkpoint.HasSnapshot(s.Log) && !s.Identity.Joined()
 }

@@ -113,6 +113,9 @@ const maxPending = 1 << 16
 // The manager's branches are restored before Start returns.
 func Start(h *host.Host, c Config) (_ *Node, err error) {
 	defer func() { err = h.Retract(err) }()
+	if err := h.Internal(private.Key{}).RequireFixedMembers(); err != nil {
+		return nil, fmt.Errorf("paxoscommit: %w", err)
+	}
 	identity := h.Identity()
 	protocol, err := paxoscommit.New(paxoscommit.Config{
 		Nodes: identity.Nodes, Acceptors: c.Acceptors, TransactionTimeout: c.TransactionTimeout, TakeoverTimeout: c.TakeoverTimeout,

@@ -39,7 +39,8 @@ type Member struct {
 // findEtcd returns the subdirectory of dir with etcd's files, or "".
 func findEtcd(dir string) string {
 	for _, name := range []string{etcdDir, importingDir} {
-		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
+		// A file of that name is the one with which package server keeps etcd out.
+		if info, err := os.Stat(filepath.Join(dir, name)); err == nil && info.IsDir() {
 			return name
 		}
 	}
