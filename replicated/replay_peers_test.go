@@ -177,6 +177,28 @@ func TestALaggingNodeLearnsOfARejectedCommandThatTheLeaderHasNotReplayedYet(t *t
 	})
 }
 
+func TestANewLeaderLearnsOfARejectedCommandFromAFollower(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		startAllWith[jobWithoutTrace](b)
+		b.allServe(0)
+		_, err := replicated.Typed[firstJob, int]{}.Do(b.ctx(), b.nodes[1], firstJob{Trace: 1})
+		require.ErrorIs(t, err, replicated.ErrUndecodable)
+		b.allServe(0)
+		b.stopAll()
+		b.forget(1)
+		b.forget(3)
+
+		// Nodes 1 and 3 stand for election first.
+		b.start(1, new(jobQueue[firstJob]))
+		b.start(3, new(jobQueue[firstJob]))
+		time.Sleep(100 * time.Millisecond) // virtual
+		b.config.ElectionTimeout = 5 * time.Second
+		b.start(2, new(jobQueue[firstJob]))
+		time.Sleep(time.Minute) // virtual
+		b.allServe(0)
+	})
+}
+
 func TestANewNodeAcceptsAResultThatChangedWithASnapshot(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
 		startAllWith[firstJob](b)

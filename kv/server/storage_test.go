@@ -130,6 +130,7 @@ func TestStoreOnDiskSurvives(t *testing.T) {
 	}
 	require.NoError(t, replicated.Recover(c.configs[0].Node))
 	renumbered()
+	require.FileExists(t, filepath.Join(c.configs[0].Node.Dir, etcdGuard))
 
 	// The backup does not overwrite a database of another cluster.
 	left := c.configs[0].Node.Dir

@@ -179,7 +179,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "a removed node of a store",
-		advice: []string{"to reuse this machine, move its data directory away, and join with a new node ID"},
+		advice: []string{"the members have its writes: to reuse this machine, join with a new node ID and an empty data directory"},
 		on:     stores,
 		nodes:  4,
 		cause: func(w *world) {

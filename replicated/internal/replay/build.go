@@ -72,3 +72,6 @@ func (j *Journal) buildFrame(whole bool) []byte {
 // doubts reports whether another build may have executed the command at an index on this
 // node, and have lost the record of that.
 func (j *Journal) doubts(index uint64) bool { return index <= j.doubtedUntil }
+
+// followsAnotherBuild reports whether another build may have run on this log before the start.
+func (j *Journal) followsAnotherBuild() bool { return j.doubtedUntil > 0 }

@@ -131,7 +131,13 @@ func (c *Checker) Prepare(entries []rsm.Logged) {
 	if !c.copied && c.peers != nil && entries[len(entries)-1].Index > recorded {
 		c.copied = true
 		next := max(recorded+1, entries[0].Index)
-		c.config.Suspend(func() { c.peers.copyLeader(journal, next) })
+		c.config.Suspend(func() {
+			c.peers.copyLeader(journal, next)
+			// The same build would skip the same commands by itself.
+			if journal.followsAnotherBuild() {
+				c.peers.copyVoters(journal, max(journal.Last()+1, next))
+			}
+		})
 		recorded = journal.Last()
 	}
 	for i := range entries {

@@ -74,6 +74,29 @@ func (p *Peers) copyLeader(j *Journal, index uint64) {
 	}
 }
 
+// copyVoters is copyLeader for the other voters that are connected. After a stop of all nodes,
+// the new leader may be one that had not applied the last commands.
+func (p *Peers) copyVoters(j *Journal, index uint64) {
+	every := func(machine.NodeID) bool { return true }
+	begun := p.rt.Now()
+	for more := true; more && p.rt.Since(begun) < maxCopyTime; {
+		voters := p.reachable(p.otherVoters(p.config.View()), every)
+		if len(voters) == 0 {
+			return
+		}
+		answers := p.config.Inquirer.Inquire(voters, index)
+		more = false
+		for _, id := range voters {
+			answer := answers[id] // without one, there are no hashes
+			copyVerdicts(j, answer, p.config.IsFinal())
+			if answer.Full() {
+				more = true
+				index = answer.End() + 1
+			}
+		}
+	}
+}
+
 // copyVerdicts leaves out the results of executed commands. They may be those of an earlier
 // build, which every node has since replaced by a snapshot.
 func copyVerdicts(j *Journal, answer compare.Answer, isFinal bool) {

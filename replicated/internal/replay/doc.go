@@ -23,7 +23,8 @@
 // comparison of results stops whichever side is the minority.
 //
 // The record also keeps a skipped command from taking effect in a later build. So a node
-// that catches up after its start first copies the leader's record.
+// that catches up after its start first copies the leader's record. After a change of its
+// build, it also copies what only another voter has, and so does a leader.
 //
 // A faulty build may have been the first to execute a command on this node. So a result
 // that differs from the node's record is accepted if the records of a majority have it.
