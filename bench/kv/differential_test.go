@@ -182,3 +182,18 @@ func told(t *testing.T, conn *grpc.ClientConn, all []*pb.WatchCreateRequest) (me
 		}
 	}
 }
+
+func TestEtcdRefusesADataDirectoryOfOurs(t *testing.T) {
+	dir := t.TempDir()
+	s := must(server.Start(t.Context(), server.Config{Listen: "127.0.0.1:0", Node: replicated.Config{
+		ID: 1, Peers: replicated.Peers{1: "127.0.0.1:0"}, Dir: dir, SegmentBytes: 1 << 18,
+	}}))
+	require.NoError(t, s.Ready(t.Context()))
+	require.NoError(t, s.Shutdown(t.Context()))
+
+	config, anyPort := embed.NewConfig(), []url.URL{{Scheme: "http", Host: "127.0.0.1:0"}}
+	config.Dir, config.ZapLoggerBuilder = dir, embed.NewZapLoggerBuilder(zap.NewNop())
+	config.ListenPeerUrls, config.ListenClientUrls = anyPort, anyPort
+	_, err := embed.StartEtcd(config)
+	require.ErrorContains(t, err, "member")
+}

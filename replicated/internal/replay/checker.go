@@ -87,6 +87,8 @@ type Checker struct {
 	peers  *Peers // nil before the node runs
 	// copied means that the leader's record was requested after the start.
 	copied bool
+	// askedUntil is the last index that fillGaps has asked about.
+	askedUntil uint64
 	// awaited is the index about which the peers are being asked, or 0.
 	awaited atomic.Uint64
 
@@ -126,20 +128,11 @@ func (c *Checker) Connect(peers *Peers) { c.peers = peers }
 // taking effect in a build that can decode them.
 func (c *Checker) Prepare(entries []rsm.Logged) {
 	journal := c.config.Journal
-	recorded := journal.Last()
-	// The first entry beyond the record may be an old one, with which the node catches up.
-	if !c.copied && c.peers != nil && entries[len(entries)-1].Index > recorded {
-		c.copied = true
-		next := max(recorded+1, entries[0].Index)
-		c.config.Suspend(func() {
-			c.peers.copyLeader(journal, next)
-			// The same build would skip the same commands by itself.
-			if journal.followsAnotherBuild() {
-				c.peers.copyVoters(journal, max(journal.Last()+1, next))
-			}
-		})
-		recorded = journal.Last()
+	if c.peers != nil {
+		c.fillGaps(entries)
+		c.copyOnce(entries)
 	}
+	recorded := journal.Last()
 	for i := range entries {
 		e := &entries[i]
 		if e.Index > recorded {
@@ -157,6 +150,44 @@ func (c *Checker) Prepare(entries []rsm.Logged) {
 		// Until the upgrade is final, each copy of the leader's record looks certain.
 		isCertain := resulthash.IsLoose(hash) && c.config.IsFinal()
 		c.config.Runs.Skip(e.Index, shared.Skip{Positions: uint32(skips), Certain: isCertain})
+	}
+}
+
+// copyOnce copies the peers' records at the first entry beyond this node's. That may be an
+// old one, with which the node catches up.
+func (c *Checker) copyOnce(entries []rsm.Logged) {
+	journal := c.config.Journal
+	last := entries[len(entries)-1].Index
+	if c.copied || last <= journal.Last() {
+		return
+	}
+	c.copied = true
+	next := max(journal.Last()+1, entries[0].Index)
+	c.config.Suspend(func() {
+		c.peers.copyLeader(journal, next)
+		// A node that is up to date, with the same build, skips the same commands by itself.
+		catchesUp := journal.Last() > last
+		if catchesUp || journal.followsAnotherBuild() {
+			c.peers.copyVoters(journal, max(journal.Last()+1, next))
+		}
+	})
+}
+
+// fillGaps asks the voters about the commands that another build may have skipped on this
+// node without evidence. Those have no hash.
+func (c *Checker) fillGaps(entries []rsm.Logged) {
+	journal := c.config.Journal
+	if !journal.doubts(entries[0].Index) {
+		return
+	}
+	recorded := journal.Last()
+	for _, e := range entries {
+		if e.Index <= c.askedUntil || e.Index > recorded || journal.get(e.Index) != 0 {
+			continue
+		}
+		if _, isCommand := proposal.Command(e.Data); isCommand {
+			c.config.Suspend(func() { c.askedUntil, _ = c.peers.askVoters(journal, e.Index) })
+		}
 	}
 }
 

@@ -77,24 +77,29 @@ func (p *Peers) copyLeader(j *Journal, index uint64) {
 // copyVoters is copyLeader for the other voters that are connected. After a stop of all nodes,
 // the new leader may be one that had not applied the last commands.
 func (p *Peers) copyVoters(j *Journal, index uint64) {
-	every := func(machine.NodeID) bool { return true }
 	begun := p.rt.Now()
-	for more := true; more && p.rt.Since(begun) < maxCopyTime; {
-		voters := p.reachable(p.otherVoters(p.config.View()), every)
-		if len(voters) == 0 {
-			return
-		}
-		answers := p.config.Inquirer.Inquire(voters, index)
-		more = false
-		for _, id := range voters {
-			answer := answers[id] // without one, there are no hashes
-			copyVerdicts(j, answer, p.config.IsFinal())
-			if answer.Full() {
-				more = true
-				index = answer.End() + 1
-			}
-		}
+	for more := true; more && p.rt.Since(begun) < maxCopyTime; index++ {
+		index, more = p.askVoters(j, index)
 	}
+}
+
+// askVoters copies from one answer of each connected voter. It returns the last index that they
+// cover, which is at least the given one, and whether a voter may have more.
+func (p *Peers) askVoters(j *Journal, index uint64) (last uint64, more bool) {
+	every := func(machine.NodeID) bool { return true }
+	voters := p.reachable(p.otherVoters(p.config.View()), every)
+	if len(voters) == 0 {
+		return index, false
+	}
+	answers := p.config.Inquirer.Inquire(voters, index)
+	last = index
+	for _, id := range voters {
+		answer := answers[id] // without one, there are no hashes
+		copyVerdicts(j, answer, p.config.IsFinal())
+		last = max(last, answer.End())
+		more = more || answer.Full()
+	}
+	return last, more
 }
 
 // copyVerdicts leaves out the results of executed commands. They may be those of an earlier
