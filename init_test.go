@@ -148,7 +148,7 @@ func TestNoServiceServesBeforeItsInit(t *testing.T) {
 				if name == "detector" {
 					client.Cluster = "detector"
 				}
-				created, err := tenet.Init(inTenSeconds(t), "node1:1", client)
+				created, err := tenet.Init(t.Context(), "node1:1", client) // that of locks takes a minute
 				require.NoError(t, err)
 				require.False(t, created.Existed)
 				for call, try := range all {

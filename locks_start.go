@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/roster"
@@ -16,14 +19,15 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// awaitEarlierHolders waits for ttl if a lock server's data directory is empty.
+// awaitEarlierHolders waits for ttl if a lock server's data directory is empty, and no init
+// will do that.
 //
 // Such a node cannot know whether an earlier cluster has granted locks. Every
 // majority of that cluster shares a machine with every majority of the new one.
 // So once a majority has waited, each earlier lock has expired for its holder.
 // The wait comes before anything is stored, so that a crash does not shorten it.
 func awaitEarlierHolders(ctx context.Context, node Config, ttl time.Duration) error {
-	if ttl == 0 {
+	if ttl == 0 || !isLocal(node) {
 		return nil
 	}
 	if empty, err := lacksIdentity(node); err != nil || !empty {
@@ -33,7 +37,7 @@ func awaitEarlierHolders(ctx context.Context, node Config, ttl time.Duration) er
 	if !roster.Naming(node.Naming).Set() && node.Peers[node.ID] == "" {
 		return fmt.Errorf("lock: no address for this node (ID %d) in Peers %q: add it", node.ID, node.Peers)
 	}
-	wait := time.Duration(lock.Ticks(ttl)) * lock.Tick // clients round their TTL up too
+	wait := roundedUp(ttl)
 	if node.Logger != nil {
 		node.Logger.Info("the data directory is empty: waiting until the locks of an earlier cluster have expired", "wait", wait)
 	}
@@ -46,6 +50,15 @@ func awaitEarlierHolders(ctx context.Context, node Config, ttl time.Duration) er
 	case <-sched.Wait(rt, ctx.Done()):
 		return fmt.Errorf("lock: wait %v before the first start: %w", wait, ctx.Err())
 	}
+}
+
+// roundedUp returns a TTL as clients use it.
+func roundedUp(ttl time.Duration) time.Duration { return time.Duration(lock.Ticks(ttl)) * lock.Tick }
+
+// isLocal reports whether the node's cluster creates itself.
+func isLocal(node Config) bool {
+	addresses := slices.Concat([]string{node.Listen, node.Naming.Advertise}, node.Naming.Seeds)
+	return creation.IsLocal(node.Network, slices.AppendSeq(addresses, maps.Values(node.Peers))...)
 }
 
 // lacksIdentity reports whether no node has used the data directory yet.

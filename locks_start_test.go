@@ -58,8 +58,48 @@ func TestLockServerWaitsOutTheLongestTTL(t *testing.T) {
 	})
 }
 
+// The same at default settings, on a machine of its own.
+func TestInitWaitsForEarlierHolders(t *testing.T) {
+	for name, withNames := range map[string]bool{"with IDs": false, "with names": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				network := transporttest.New(1)
+				operator := replicated.ClientConfig{Network: network.Host("operator")}
+				create := func() *tenet.Locks {
+					node := simulated(1, 1, disktest.New(1), network)
+					if withNames {
+						node = namedAs(node, "node1")
+					}
+					started := make(chan *tenet.Locks)
+					go func() { started <- startLockServer(t, node, lock.Config{}) }()
+					_, err := tenet.Init(inTenSeconds(t), "node1:1", operator)
+					require.ErrorContains(t, err, "nothing was changed: the init must wait 1m0s")
+					_, err = tenet.Init(t.Context(), "node1:1", operator)
+					require.NoError(t, err)
+					return <-started
+				}
+				old := create()
+				conn, err := replicated.Dial(t.Context(), []string{"node1:1"}, replicated.ClientConfig{Network: network.Host("worker")})
+				require.NoError(t, err)
+				defer func() { require.NoError(t, conn.Close()) }()
+				worker, err := lock.New(conn, lock.Config{TTL: lock.DefaultLongestTTL})
+				require.NoError(t, err)
+				defer worker.Close(inTenSeconds(t)) //nolint:errcheck // it has lost its session
+				held, err := worker.Lock(t.Context(), "payroll")
+				require.NoError(t, err)
+				network.Isolate("worker")
+				require.NoError(t, old.Shutdown(background))
+
+				_, err = create().Lock(t.Context(), "payroll")
+				require.NoError(t, err)
+				require.Error(t, held.Context().Err(), "the lock has two holders")
+			})
+		})
+	}
+}
+
 func TestAWrongIDIsReportedBeforeTheWait(t *testing.T) {
-	node := tenet.Config{ID: 2, Peers: tenet.Peers{1: "server:1"}, Folder: disktest.New(1).Folder()}
+	node := tenet.Config{ID: 2, Peers: tenet.Peers{1: "localhost:1"}, Folder: disktest.New(1).Folder()}
 	_, err := tenet.StartLocks(t.Context(), node, lock.Config{LongestTTL: time.Hour})
 	require.ErrorContains(t, err, "no address for this node (ID 2)")
 }

@@ -52,8 +52,9 @@ type Locks struct {
 }
 
 // StartLocks starts a node of a lock service. It does not wait for a leader;
-// requests do. ctx applies only to the start. With c.LongestTTL, StartLocks
-// first waits that long if the data directory is empty.
+// requests do. ctx applies only to the start. [Init] waits for c.LongestTTL, and
+// at least a minute. A cluster on loopback needs no Init, so with c.LongestTTL, StartLocks
+// first waits that long there if the data directory is empty.
 func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error) {
 	if _, err := lock.New(nil, c); err != nil { // before the first start stores anything
 		return nil, err
@@ -63,6 +64,7 @@ func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error)
 	}
 	service := lock.NewService()
 	service.LongestTTL = max(c.LongestTTL, c.TTL)
+	node.DelayInit(private.Key{}, roundedUp(max(service.LongestTTL, lock.DefaultLongestTTL)))
 	node.Shared = shared("lock", node)
 	n, err := replicated.Start(ctx, newVerifiableLocks(service), node)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/transport"
@@ -56,6 +57,9 @@ func (c *Config) NeedInit(private.Key) {
 		c.creation.Mode = creation.ByCommand
 	}
 }
+
+// DelayInit is for Tenet's lock service. It sets creation.Rule.Delay.
+func (c *Config) DelayInit(_ private.Key, delay time.Duration) { c.creation.Delay = delay }
 
 // waiting returns why the node has no cluster, or nil.
 func (n *Node) waiting() error { return n.host.Internal(private.Key{}).Waiting() }

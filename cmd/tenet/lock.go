@@ -55,7 +55,7 @@ See docs/operate/names.md.`,
 	flags.DurationVar(&node.ElectionTimeout, "election-timeout", time.Second, "how long to wait for the leader before starting an election")
 	flags.UintVar(&node.Priority, "priority", 0, "take over from a leader whose priority is below this `number`")
 	var locks client.Config
-	flags.DurationVar(&locks.LongestTTL, "longest-ttl", 0, "allow clients a TTL of this long, and at least 1m; wait that long after a restore and, if it is set, on an empty --dir")
+	flags.DurationVar(&locks.LongestTTL, "longest-ttl", 0, "allow clients a TTL of this long, and at least 1m; wait that long in an init and after a restore, and on loopback for an empty --dir if it is set")
 	web := flags.String("http", "", "serve /live, /ready, /problems, /status and /metrics at this `address`, without authentication")
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		if node.Dir == "" {

@@ -27,7 +27,7 @@ Do not put it into a start script, or a manifest that is applied again. That wou
 are not mounted, and create a second, empty cluster. See docs/operate/cluster.md.
 
 It works for every service with peers, except bft and gossip. A cluster whose addresses are all on loopback
-creates itself.`,
+creates itself. For a lock service, init first waits for the longest TTL, by default a minute.`,
 		Example: `  tenet node init 10.0.0.1:7001`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, arguments []string) error {
@@ -47,6 +47,6 @@ creates itself.`,
 		},
 	}
 	to.register(command)
-	command.Flags().DurationVar(&timeout, "timeout", 30*time.Second, "time limit")
+	command.Flags().DurationVar(&timeout, "timeout", 2*time.Minute, "time limit")
 	return command
 }

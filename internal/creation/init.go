@@ -46,6 +46,9 @@ func Init(ctx context.Context, rt *sched.Scheduler, ask func(Request) (Response,
 		case request.Accepted != "":
 			return Result{}, failure(request, errors.New("a member has got another data directory meanwhile"))
 		case r.Proposal != "":
+			if err := outwait(ctx, rt, r.Delay); err != nil {
+				return Result{}, failure(request, err)
+			}
 			request.Accepted = r.Proposal
 			continue
 		}
@@ -55,6 +58,26 @@ func Init(ctx context.Context, rt *sched.Scheduler, ask func(Request) (Response,
 		}
 	}
 	return Result{}, failure(request, fmt.Errorf("%w: %w", obstacle, ctx.Err()))
+}
+
+// outwait waits for Response.Delay. All members were empty before, so no earlier cluster
+// has run on their machines since then.
+func outwait(ctx context.Context, rt *sched.Scheduler, delay time.Duration) error {
+	if delay == 0 {
+		return nil
+	}
+	tooShort := fmt.Errorf("the init must wait %v, until the locks of any earlier cluster have expired: allow more time (flag --timeout)", delay)
+	if end, ok := ctx.Deadline(); ok && rt.Until(end) <= delay {
+		return tooShort
+	}
+	timer := rt.NewTimer(delay)
+	defer timer.Stop()
+	select {
+	case <-sched.Case(rt, timer.C):
+		return nil
+	case <-sched.Wait(rt, ctx.Done()):
+		return fmt.Errorf("%w: %w", tooShort, ctx.Err())
+	}
 }
 
 // failure adds to a cause what the init may have done.

@@ -37,15 +37,17 @@ type Response struct {
 	ClusterID string `json:"cluster_id,omitempty"`
 	// Proposal is the ID of the cluster that the node could create, or "".
 	Proposal string `json:"proposal,omitempty"`
+	// Delay is Rule.Delay, beside a Proposal.
+	Delay time.Duration `json:"delay,omitempty"`
 	// Obstacle says why the init is not complete, and IsLasting that waiting will not help.
 	Obstacle  string `json:"obstacle,omitempty"`
 	IsLasting bool   `json:"lasting,omitempty"`
 }
 
 // Waits returns the response of a node that has decided to stay empty.
-func Waits(d clusterid.Decision) Response {
+func (r Rule) Waits(d clusterid.Decision) Response {
 	if d.Proposal != "" {
-		return Response{Proposal: d.Proposal}
+		return Response{Proposal: d.Proposal, Delay: r.Delay}
 	}
 	return Response{Obstacle: d.Reason.Error(), IsLasting: errors.Is(d.Reason, clusterid.ErrNoInit)}
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"time"
 )
 
 // Mode says what an empty node needs to create a cluster, beside its members' answers.
@@ -36,6 +37,9 @@ type Rule struct {
 	ClusterID string
 	// Rejoin replaces the advice for a node that has lost its disk, unless it is "".
 	Rejoin string
+	// Delay is how long an init waits once all members are empty. It is for locks, which an
+	// earlier cluster on the same machines may have granted.
+	Delay time.Duration
 }
 
 // SelfCreates reports whether a node with these addresses needs no command.

@@ -114,7 +114,7 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 		if failures := s.failures[:min(len(s.failures), 3)]; len(failures) > 0 {
 			d.Reason = fmt.Errorf("%w; %s", d.Reason, strings.Join(failures, "; "))
 		}
-		call.respond(creation.Waits(d))
+		call.respond(r.config.Rule.Waits(d))
 
 		why = r.explain(d.Reason)
 		if r.rt.Since(reported) >= reportInterval {

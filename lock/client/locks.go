@@ -29,9 +29,9 @@ type Config struct {
 	// LongestTTL is for tenet.StartLocks, and must be the same on all nodes. [New] only
 	// validates it.
 	//
-	// No client may have a longer TTL, and a restored or recovered cluster serves nothing for
-	// that long. For both, it counts as at least [DefaultLongestTTL]. Unless it is 0, a node on
-	// an empty data directory also waits that long before it starts.
+	// No client may have a longer TTL. An init waits that long, and a restored or recovered
+	// cluster serves nothing for that long. For those, it counts as at least [DefaultLongestTTL].
+	// Unless it is 0, an empty node of a cluster on loopback waits that long before it starts.
 	LongestTTL time.Duration
 
 	clock clock

@@ -228,7 +228,7 @@ func (l *Lobby) attempt(ctx context.Context, accepted string) creation.Response 
 		d = clusterid.Decision{Action: clusterid.Wait, Reason: err}
 	}
 	l.reason.Store(&d.Reason)
-	return creation.Waits(d)
+	return l.config.Rule.Waits(d)
 }
 
 // leave stores the cluster of a decision, and lets the groups run.
