@@ -16,7 +16,7 @@ import (
 // [replicated.Flags] reads it from a command line.
 //
 // A service without a replicated log uses only ID, Dir, Folder, Listen, Peers,
-// Cluster, TLS, Network, Logger, Application, Shared, Check, StallTimeout and
+// Cluster, TLS, Insecure, Network, Logger, Application, Shared, Check, StallTimeout and
 // SegmentBytes, and Join if nodes can join it. [StartDetector] does not use the
 // five from Application on. Setting any other field is an error.
 type Config = replicated.Config
@@ -28,7 +28,7 @@ type Peers = replicated.Peers
 // They list what is accepted, so that a field that is added to Config is refused
 // until a service is taught to use it.
 var (
-	nodeFields = []string{"ID", "Dir", "Folder", "Listen", "Peers", "Cluster", "TLS", "Network", "Logger"}
+	nodeFields = []string{"ID", "Dir", "Folder", "Listen", "Peers", "Cluster", "TLS", "Insecure", "Network", "Logger"}
 	hostFields = []string{"Application", "Shared", "Check", "StallTimeout", "SegmentBytes"}
 
 	fixedFields    = slices.Concat(nodeFields, hostFields)
@@ -90,7 +90,7 @@ func hostConfig(service string, group uint64, c Config) host.Config {
 	c.Shared = shared(service, c, host.Setting{Name: "group ID", Value: fmt.Sprint(group)})
 	return host.Config{
 		ID: c.ID, Cluster: cmp.Or(c.Cluster, "tenet"), Dir: c.Dir, Folder: c.Folder,
-		Listen: cmp.Or(c.Listen, c.Peers[c.ID]), Peers: c.Peers, Join: c.Join, TLS: c.TLS, Network: c.Network,
+		Listen: cmp.Or(c.Listen, c.Peers[c.ID]), Peers: c.Peers, Join: c.Join, TLS: c.TLS, Insecure: c.Insecure, Network: c.Network,
 		Application: cmp.Or(c.Application, service), Shared: c.Shared, Check: c.Check,
 		StallTimeout: c.StallTimeout, SegmentBytes: c.SegmentBytes, Logger: c.Logger, Dedicated: true,
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	usedByAll  = []string{"ID", "Dir", "Folder", "Listen", "Peers", "Cluster", "TLS", "Network", "Logger"}
+	usedByAll  = []string{"ID", "Dir", "Folder", "Listen", "Peers", "Cluster", "TLS", "Insecure", "Network", "Logger"}
 	usedByHost = []string{"Application", "Shared", "Check", "StallTimeout", "SegmentBytes"}
 	usedToJoin = []string{"Join"}
 )

@@ -117,7 +117,7 @@ func StartDetector(ctx context.Context, node Config, c detector.Config) (*member
 	}
 	return membership.Join(membership.Config{
 		ID: node.ID, Dir: node.Dir, Folder: node.Folder, Listen: node.Listen, Peers: node.Peers, Seeds: seeds,
-		Group: node.Cluster, TLS: node.TLS, Network: node.Network, Logger: node.Logger, Detection: c,
+		Group: node.Cluster, TLS: node.TLS, Insecure: node.Insecure, Network: node.Network, Logger: node.Logger, Detection: c,
 	})
 }
 

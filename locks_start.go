@@ -37,7 +37,7 @@ func awaitEarlierHolders(ctx context.Context, node Config, ttl time.Duration) er
 	if !roster.Naming(node.Naming).Set() && node.Peers[node.ID] == "" {
 		return fmt.Errorf("lock: no address for this node (ID %d) in Peers %q: add it", node.ID, node.Peers)
 	}
-	wait := roundedUp(ttl)
+	wait := time.Duration(lock.Ticks(ttl)) * lock.Tick // clients round their TTL up too
 	if node.Logger != nil {
 		node.Logger.Info("the data directory is empty: waiting until the locks of an earlier cluster have expired", "wait", wait)
 	}
@@ -51,9 +51,6 @@ func awaitEarlierHolders(ctx context.Context, node Config, ttl time.Duration) er
 		return fmt.Errorf("lock: wait %v before the first start: %w", wait, ctx.Err())
 	}
 }
-
-// roundedUp returns a TTL as clients use it.
-func roundedUp(ttl time.Duration) time.Duration { return time.Duration(lock.Ticks(ttl)) * lock.Tick }
 
 // isLocal reports whether the node's cluster creates itself.
 func isLocal(node Config) bool {

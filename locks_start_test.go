@@ -178,7 +178,7 @@ func TestARestoredLockServiceWaitsForEarlierHolders(t *testing.T) {
 
 func namedAs(c tenet.Config, name string) tenet.Config {
 	c.ID, c.Peers, c.Listen = 0, nil, name+":1"
-	c.Naming = replicated.Naming{Name: name, Seeds: []string{"node1:1"}, Founders: []string{"node1"}, Insecure: true}
+	c.Naming = replicated.Naming{Name: name, Seeds: []string{"node1:1"}, Founders: []string{"node1"}}
 	return c
 }
 

@@ -64,7 +64,6 @@ func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error)
 	}
 	service := lock.NewService()
 	service.LongestTTL = max(c.LongestTTL, c.TTL)
-	node.DelayInit(private.Key{}, roundedUp(max(service.LongestTTL, lock.DefaultLongestTTL)))
 	node.Shared = shared("lock", node)
 	n, err := replicated.Start(ctx, newVerifiableLocks(service), node)
 	if err != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/consent"
 	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/durations"
@@ -90,6 +91,9 @@ type Config struct {
 	Check func(Identity) error
 	// TLS enables mutual TLS on all connections. With nil they are plaintext.
 	TLS *transport.TLS
+	// Insecure says that the network is trusted. A node that listens beyond loopback
+	// needs it or TLS, or fails with transport.ErrOpen. With TLS, it has no effect.
+	Insecure bool
 	// StallTimeout is how long a disk write may take before the host pauses its
 	// groups. The default is 2 s, and the minimum is 100 µs.
 	StallTimeout time.Duration
@@ -137,6 +141,16 @@ func (c *Config) checkListen() error {
 		return nil
 	}
 	return fmt.Errorf("the field Listen is not set, expected the address at which peers reach this node, such as %q", cmp.Or(c.Peers[c.ID], ":7001"))
+}
+
+// checkConsent refuses an open port before anything is stored. The transport checks a
+// Network other than TCP, once it listens.
+func (c *Config) checkConsent() error {
+	isTCP := c.Network == nil || c.Network == transport.TCP
+	if c.TLS != nil || c.Insecure || c.Offline || !isTCP {
+		return nil
+	}
+	return consent.Check(c.Listen, consent.Certificates)
 }
 
 // complete validates c and fills in the defaults. Its error includes wrong.

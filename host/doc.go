@@ -5,7 +5,7 @@
 // run the same way.
 //
 //	h, err := host.Open(host.Config{
-//		ID: 1, Cluster: "orders", Dir: "data/1", Listen: ":7001", Peers: peers,
+//		ID: 1, Cluster: "orders", Dir: "data/1", Listen: ":7001", Peers: peers, TLS: tls,
 //	})
 //	g, err := h.Recover(host.GroupConfig{ID: 1, Protocol: p, Codec: codec})
 //	runner := host.NewRunner(g, 1024)

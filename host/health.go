@@ -53,6 +53,10 @@ func (h *Host) Problems() (problems []string) {
 		problems = append(problems, fmt.Sprintf("a write has waited for the disk for more than %v: "+
 			"check the disk, or replace the node", h.config.StallTimeout))
 	}
+	if tls := h.config.TLS; tls != nil && tls.AllowPlaintext {
+		problems = append(problems, "the node still accepts plaintext connections: "+
+			"once all nodes and clients have certificates, restart it without TLS.AllowPlaintext (flag -allow-plaintext)")
+	}
 	problems = append(problems, h.binding.Problems()...)
 	problems = append(problems, h.admission.Problems()...)
 	return append(problems, h.agreement.Problems()...)

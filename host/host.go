@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/internal/addresses"
@@ -65,6 +66,8 @@ type Host struct {
 	members      *members.Tracker
 	poller       *poll.Poller
 	certificate  expiry.Watcher
+	// refuseClient is nil, or that of RefuseClients.
+	refuseClient atomic.Pointer[func(kind string) error]
 	binding      binding.Watcher
 
 	// The checks that this node belongs to its peers' cluster.

@@ -40,6 +40,10 @@ func (a internalAPI) RequireFixedMembers() error {
 		"remove that setting, or run this service on a host of its own")
 }
 
+func (a internalAPI) RefuseClients(refuse func(kind string) error) {
+	a.host.refuseClient.Store(&refuse)
+}
+
 func (a internalAPI) Waiting() error { return a.host.lobby.Waiting() }
 
 func (a internalAPI) GroupDir(group uint64) (disk.Folder, error) {

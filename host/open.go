@@ -52,7 +52,7 @@ type identifier func(*Host, admission.FirstSurvey) (identity.Identity, error)
 
 // open is Open with another identifier.
 func open(ctx context.Context, c Config, identify identifier) (*Host, error) {
-	if err := c.complete(c.checkListen()); err != nil {
+	if err := c.complete(c.checkListen(), c.checkConsent()); err != nil {
 		return nil, err
 	}
 	h := &Host{rt: c.scheduler(), config: c, handlers: map[string]func(net.Conn){}}

@@ -111,5 +111,13 @@ func (r receiver) Serve(kind string, conn net.Conn) {
 	serve(conn)
 }
 
+// RefuseClient lets the transport tell a client why it is not served.
+func (r receiver) RefuseClient(kind string) error {
+	if refuse := r.host.refuseClient.Load(); refuse != nil {
+		return (*refuse)(kind)
+	}
+	return nil
+}
+
 // DirectoryOf lets the transport tell a peer which data directory it expects there.
 func (r receiver) DirectoryOf(peer machine.NodeID) string { return r.host.directoryIDs.Of(peer) }

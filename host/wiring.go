@@ -216,6 +216,7 @@ func (h *Host) transportConfig() transport.Config {
 		Peers:     c.Peers,
 		Network:   c.Network,
 		TLS:       c.TLS,
+		Insecure:  c.Insecure,
 		NodeKinds: []string{survey.JoinKind, survey.FixedKind},
 		Logger:    c.Logger,
 

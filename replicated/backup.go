@@ -51,7 +51,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if err := n.catchUp(ctx); err != nil {
 		return fmt.Errorf("replicated: backup: %w", err)
 	}
-	snapshot := n.snapshot()
+	snapshot := n.snapshotForBackup()
 	// Check again, because a shard can split until the snapshot is taken.
 	if err := n.refuseBackup(); err != nil {
 		return errors.Join(err, snapshot.Close())
@@ -71,6 +71,24 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 		return fmt.Errorf("replicated: backup: %w", err)
 	}
 	return nil
+}
+
+// secretKeeper is the store of tenet-kv, whose state has the key that signs tokens.
+type secretKeeper interface {
+	// HideSecrets decides whether Snapshot leaves them out.
+	HideSecrets(_ private.Key, hide bool)
+}
+
+func (n *Node) snapshotForBackup() *rsm.Snapshot {
+	app, ok := n.app.(secretKeeper)
+	if !ok {
+		return n.snapshot()
+	}
+	s, err := n.applier.SnapshotWith(func(begins bool) { app.HideSecrets(private.Key{}, begins) })
+	if err != nil {
+		n.group.Fail(err)
+	}
+	return s
 }
 
 // refuseBackup returns an error if the application holds only a part of its

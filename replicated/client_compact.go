@@ -34,7 +34,7 @@ type MemberSnapshot struct {
 // to repeat the call. A snapshot that was begun is finished even if ctx ends.
 //
 // The client connects to each member at the address that [Client.Members] returns.
-// With TLS.Roles, it needs the role admin.
+// With TLS, it needs the role admin.
 func (c *Client) Compact(ctx context.Context) ([]MemberSnapshot, error) {
 	var results []MemberSnapshot
 	for {

@@ -53,7 +53,7 @@ func (c *Client) require(ctx context.Context, version uint64) error {
 	}
 }
 
-// Verify is like [Node.Verify]. With TLS.Roles, it needs the role admin.
+// Verify is like [Node.Verify]. With TLS, it needs the role admin.
 func (c *Client) Verify(ctx context.Context) (v Verification, err error) {
 	l, err := c.remote.Finder.Connected(ctx)
 	if err != nil {

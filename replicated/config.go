@@ -60,6 +60,9 @@ type Config struct {
 	// TLS enables mutual TLS on all connections. With nil, connections are
 	// plaintext, and anyone who can reach Listen is trusted.
 	TLS *TLS
+	// Insecure says that the network is trusted. A node that listens beyond loopback
+	// needs it or TLS, or fails with transport.ErrOpen. With TLS, it has no effect.
+	Insecure bool
 	// ElectionTimeout is how long the leader may be silent before another node
 	// starts an election. It must be well above the latency of a message plus a
 	// disk write. The default is 1 s. It is clamped to between 100 µs and 2
@@ -222,7 +225,7 @@ func clusterName(name string) string { return cmp.Or(name, "tenet") }
 
 func (c *Config) host() host.Config {
 	config := host.Config{
-		ID: c.ID, Cluster: c.Cluster, Dir: c.Dir, Listen: c.Listen, Peers: c.Peers, TLS: c.TLS,
+		ID: c.ID, Cluster: c.Cluster, Dir: c.Dir, Listen: c.Listen, Peers: c.Peers, TLS: c.TLS, Insecure: c.Insecure,
 		StallTimeout: c.StallTimeout, SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: c.Network,
 		Application: c.Application, Shared: c.shared(), PeersAreHints: c.PeersAreHints,
 	}
@@ -271,7 +274,8 @@ func (p *Peers) Set(text string) error {
 }
 
 // Flags registers the flags -id, -dir, -listen, -peers, -join, -cluster, -log,
-// -leases, -replace-dead, -cert, -key, -ca and -cert-roles. Parsing the flag set
+// -leases, -replace-dead, -cert, -key, -ca, -cert-roles, -allow-plaintext and
+// -insecure. Parsing the flag set
 // fills in the returned Config.
 func Flags(set *flag.FlagSet) *Config {
 	c, tls := &Config{Peers: Peers{}}, &TLS{}
@@ -304,6 +308,8 @@ func Flags(set *flag.FlagSet) *Config {
 			return nil
 		})
 	}
-	set.Var(rolesFlag{c, tls}, "cert-roles", "require a role in each certificate: node with its ID, peer, admin or client (see docs/operate/certificates.md)")
+	set.Var(rolesFlag{c, tls}, "cert-roles", "require a role in each certificate; with false, each has full access (see docs/operate/certificates.md)")
+	set.BoolVar(&tls.AllowPlaintext, "allow-plaintext", false, "accept connections without TLS too, while a running cluster moves to TLS")
+	set.BoolVar(&c.Insecure, "insecure", false, "the network is trusted: listen beyond loopback without TLS")
 	return c
 }

@@ -14,7 +14,7 @@ func ExampleNaming() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	app, hostname, ip := new(adder), os.Getenv("HOSTNAME"), os.Getenv("POD_IP")
-	tls := &replicated.TLS{Cert: "/tls/tls.crt", Key: "/tls/tls.key", CA: "/tls/ca.crt", Roles: true}
+	tls := &replicated.TLS{Cert: "/tls/tls.crt", Key: "/tls/tls.key", CA: "/tls/ca.crt"}
 
 	node, err := replicated.Start(ctx, app, replicated.Config{
 		Dir: "/data", Listen: ":7000", TLS: tls,

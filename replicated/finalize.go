@@ -23,7 +23,7 @@ func (n *Node) Finalize(ctx context.Context) error { return n.host.Finalize(ctx)
 
 // Finalize has the node at address end the upgrade of Tenet in its cluster: see
 // [host.Host.Finalize]. The node may run any service with peers, except bft and gossip.
-// With TLS.Roles, the call needs the role admin.
+// With TLS, the call needs the role admin.
 func Finalize(ctx context.Context, address string, c ClientConfig) error {
 	c.complete()
 	conn, err := c.dial(ctx, address, func(uint64) string { return finality.Kind })

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/transport"
@@ -21,7 +20,7 @@ type Creation = host.Creation
 
 // Init creates a cluster, as "tenet node init" does. address is that of an initial member, or
 // of a founder if the nodes have names. They may run any service with peers, except bft and
-// gossip. With TLS.Roles, the call needs the role admin.
+// gossip. With TLS, the call needs the role admin.
 //
 // All initial members must run, and answer that they are empty. Init waits for that until ctx
 // ends, and returns when all have stored the cluster. If the node has a cluster already, Init
@@ -57,9 +56,6 @@ func (c *Config) NeedInit(private.Key) {
 		c.creation.Mode = creation.ByCommand
 	}
 }
-
-// DelayInit is for Tenet's lock service. It sets creation.Rule.Delay.
-func (c *Config) DelayInit(_ private.Key, delay time.Duration) { c.creation.Delay = delay }
 
 // waiting returns why the node has no cluster, or nil.
 func (n *Node) waiting() error { return n.host.Internal(private.Key{}).Waiting() }

@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 
@@ -95,10 +96,10 @@ func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term)
 //
 // Such a function may itself have called Close, or ignore its context. So the wait has a
 // limit, and leaves a fifth of the time for the transfer.
-func (n *Node) awaitLeadWork(ctx context.Context) {
+func (n *Node) awaitLeadWork(ctx context.Context) error {
 	ended := n.leadWork.Stop()
 	if ended == nil || !n.views.Current().Leads() {
-		return
+		return nil
 	}
 	limit := closeTimeout
 	if end, ok := ctx.Deadline(); ok {
@@ -108,13 +109,18 @@ func (n *Node) awaitLeadWork(ctx context.Context) {
 	defer timer.Stop()
 	select {
 	case <-sched.Case(n.rt, ended):
+		return nil
 	case <-sched.Case(n.rt, n.Done()): // a node that has failed cannot keep its leadership
+		return nil
 	case <-sched.Case(n.rt, ctx.Done()):
+		return fmt.Errorf("%w: %w", errLeadRuns, ctx.Err())
 	case <-sched.Wait(n.rt, timer.C):
-		n.config.Logger.Warn("the node closes before the function of Lead has returned, so that of the next leader may "+
-			"overlap it: make it return when its context ends, or allow more time for the shutdown", "waited", limit)
+		return errLeadRuns
 	}
 }
+
+var errLeadRuns = errors.New("replicated: the node was closed before the function of Lead had returned, so that of the next leader " +
+	"may overlap it: make it return when its context ends, or allow more time for the shutdown")
 
 func (n *Node) connectLeadership() {
 	c := &n.config

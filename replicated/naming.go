@@ -38,13 +38,10 @@ type Naming struct {
 	// Advertise is the address at which others reach this node. It may change at
 	// any restart. The default is Config.Listen, and vice versa.
 	Advertise string
-	// Insecure lets any process that can connect become a member. Without it,
-	// TLS.Roles must be set, and nodes need certificates with the role "peer".
-	Insecure bool
 }
 
-// Flags registers the flags -name, -seeds, -founders, -advertise and
-// -insecure-join. Parsing the flag set fills in n.
+// Flags registers the flags -name, -seeds, -founders and -advertise.
+// Parsing the flag set fills in n.
 func (n *Naming) Flags(set *flag.FlagSet) {
 	list := func(to *[]string) func(string) error {
 		return func(s string) error {
@@ -58,7 +55,6 @@ func (n *Naming) Flags(set *flag.FlagSet) {
 	set.Func("seeds", "where to find other nodes, as `host:port,...`; a DNS name stands for all its addresses", list(&n.Seeds))
 	set.Func("founders", "the initial members, as `name,name,...`", list(&n.Founders))
 	set.StringVar(&n.Advertise, "advertise", "", "`address` at which other nodes reach this one (default -listen)")
-	set.BoolVar(&n.Insecure, "insecure-join", false, `admit nodes without a certificate that has the role "peer"`)
 }
 
 // CloseWithNode is for Tenet's own services with one group. It makes a new server
@@ -96,7 +92,8 @@ func OpenNamedWith(ctx context.Context, _ private.Key, c Config, data roster.Dat
 	}
 	for rt := sched.Of(c.Folder, c.Network); ; {
 		s, r, err := enterCluster(ctx, c, roster.Config{
-			Naming: naming, Cluster: trial.Cluster, Dir: c.Dir, Listen: c.Listen, TLS: c.TLS, Logger: trial.Logger, Folder: c.Folder, Network: c.Network,
+			Naming: naming, Cluster: trial.Cluster, Dir: c.Dir, Listen: c.Listen, TLS: c.TLS, Insecure: c.Insecure,
+			Logger: trial.Logger, Folder: c.Folder, Network: c.Network,
 			Data: data, Rule: c.creation, HasOpenDatabase: c.setsDatabaseAside,
 		})
 		if !errors.Is(err, host.ErrNoResponse) {

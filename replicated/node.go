@@ -370,7 +370,7 @@ func (n *Node) stopCause() error {
 //
 // Before the transfer, a leader waits for the function of [Node.Lead] to return: for
 // four fifths of the time until ctx's deadline, or for 10 s without one. If it has not
-// returned by then, Close logs a warning, and goes on.
+// returned by then, Close goes on, and returns an error.
 //
 // Close waits at most 10 s more for a call of the application that does not return.
 // Its error then names the call.
@@ -407,7 +407,13 @@ func (n *Node) drain(ctx context.Context) error {
 		}
 		return nil
 	}
-	n.awaitLeadWork(ctx)
+	// The other steps follow also after its error, so that no call is cut off.
+	overlap := n.awaitLeadWork(ctx)
+	return joinDistinct(overlap, n.handOver(ctx))
+}
+
+// handOver waits for the calls in flight, and then passes on the node's duties.
+func (n *Node) handOver(ctx context.Context) error {
 	select {
 	case <-sched.Case(n.rt, n.life.CallsEnded()):
 	case <-sched.Case(n.rt, n.Done()):

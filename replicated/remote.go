@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -53,6 +54,12 @@ func (n *Node) serveBackup(conn net.Conn) {
 		// The timeout covers the linearizable read, not writing the backup.
 		ctx, cancel := n.rt.WithTimeout(ctx, requestTimeouts*n.config.ElectionTimeout)
 		defer cancel()
+		// The handshake has asked a state that may have been behind.
+		if _, ok := n.app.(gatekeeper); ok {
+			if err := cmp.Or(n.catchUp(ctx), n.refusesClients()); err != nil {
+				return err
+			}
+		}
 		return n.Backup(ctx, w)
 	})
 }

@@ -86,6 +86,8 @@ func (n *Node) renumberTime() func(uint64) uint64 {
 // delayer is Tenet's lock service, whose earlier holders must expire first.
 type delayer interface {
 	RenumberDelay(_ private.Key, origin string) time.Duration
+	// InitDelay is creation.Rule.Delay.
+	InitDelay(private.Key) time.Duration
 }
 
 // renumberDelay returns nil if the application needs no delay.

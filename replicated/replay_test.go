@@ -11,7 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery"
 	"github.com/tenet-go/tenet/replicated"
@@ -256,6 +258,68 @@ func TestAnotherBuildDoesNotSkipACommandWithoutARecord(t *testing.T) {
 
 			startAllWith[firstJob](b)
 			b.allServe(10)
+		})
+	}
+}
+
+// rememberRecords returns a function that puts the present records back, as a power failure would.
+func (b *builds) rememberRecords() (revert func()) {
+	time.Sleep(5 * time.Second) // virtual: the records are synced
+	dirs, contents := map[machine.NodeID]disk.Folder{}, map[machine.NodeID][]byte{}
+	for id := range b.founded {
+		var err error
+		dirs[id], err = b.disks[id].Folder().Sub("blobs-1")
+		require.NoError(b.t, err)
+		contents[id], err = metafile.ReadPlain(dirs[id], "RESULTS")
+		require.NoError(b.t, err)
+	}
+	return func() {
+		b.stopAll()
+		time.Sleep(time.Second) // virtual: no deploy takes less
+		for id, dir := range dirs {
+			require.NoError(b.t, metafile.WritePlain(dir, "RESULTS", contents[id]))
+		}
+	}
+}
+
+func TestALaggingNodeDoesNotSkipACommandWithoutARecord(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		_, err := replicated.Typed[firstJob, int]{}.Do(b.ctx(), b.nodes[1], firstJob{})
+		require.NoError(t, err)
+		b.allServe(1)
+		b.stop(3)
+		loseRecords := b.rememberRecords()
+		b.submit(1, 3)
+		loseRecords()
+
+		for range 2 {
+			startAllWith[jobWithoutTrace](b)
+			b.noneServes()
+			b.stopAll()
+		}
+		startAllWith[firstJob](b)
+		b.allServe(4)
+	})
+}
+
+func TestABadCommandThatWasSkippedOnceStopsNoLaterDeploy(t *testing.T) {
+	type laterQueue struct{ jobQueue[firstJob] }
+	for _, size := range []int{1, 3} {
+		withBuilds(t, size, func(_ *testing.T, b *builds) {
+			startAllWith[firstJob](b)
+			b.submit(1, 1)
+			loseRecords := b.rememberRecords()
+			b.submitGarbage(1)
+			loseRecords()
+			startAllWith[firstJob](b)
+			for _, id := range b.founded.IDs() {
+				b.serves(id, 1)
+			}
+			for _, id := range b.founded.IDs() {
+				b.restart(id, new(laterQueue))
+				b.serves(id, 1)
+			}
 		})
 	}
 }

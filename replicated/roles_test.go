@@ -168,8 +168,9 @@ func TestRolesFlag(t *testing.T) {
 		return c
 	}
 	require.Nil(t, parse("-cert-roles=false").TLS)
-	require.False(t, parse("-cert", "a").TLS.Roles)
-	require.Equal(t, &replicated.TLS{Cert: "a", Key: "b", Roles: true}, parse("-cert", "a", "-cert-roles", "-key", "b").TLS)
+	require.Equal(t, &replicated.TLS{Cert: "a"}, parse("-cert", "a").TLS)
+	require.Equal(t, &replicated.TLS{Cert: "a", Key: "b"}, parse("-cert", "a", "-cert-roles", "-key", "b").TLS)
+	require.Equal(t, &replicated.TLS{Cert: "a", NoRoles: true, AllowPlaintext: true}, parse("-cert-roles=false", "-allow-plaintext", "-cert", "a").TLS)
 	inBubble(t, func(t *testing.T, s sums) {
 		c := s.config(1, 1)
 		c.TLS = parse("-cert-roles").TLS

@@ -63,9 +63,11 @@ func (n *Node) serveClients() {
 		Logger:     c.Logger,
 		Handle:     handler.Handle,
 		Heartbeats: heartbeats.Run,
+		Refuses:    n.refusesClients,
 		LongPoll:   longpoll.Attach(n.app, polledNode{n}),
 	})
 	n.clients.Track()
+	n.guardPort()
 	n.host.Serve(clientKind(n.number), func(conn net.Conn) {
 		n.clients.Serve(conn, n.host.Internal(private.Key{}).ClientVersion(conn))
 	})

@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 const (
@@ -43,6 +45,9 @@ func (c *Config) checkFirstStart(id host.Identity) error {
 	if c.Limits.Outstanding > session.MaxOutstanding {
 		c.Logger.Warn("Limits.Outstanding is above 2^47, so remote clients and Lead will be refused", "outstanding", c.Limits.Outstanding)
 	}
+	if len(id.Nodes) > replog.MostMembers {
+		return fmt.Errorf("there are %d Peers, expected at most %d: add the others as learners", len(id.Nodes), replog.MostMembers)
+	}
 	if c.Check != nil {
 		return atStart(0, "Config.Check", func() error { return c.Check(id) })
 	}
@@ -56,6 +61,9 @@ func (c Config) of(app rsm.StateMachine) Config {
 	}
 	if named, ok := app.(rsm.Named); ok && c.Application == "" {
 		c.Application = named.ApplicationName()
+	}
+	if locks, ok := app.(delayer); ok {
+		c.creation.Delay = locks.InitDelay(private.Key{})
 	}
 	_, c.setsDatabaseAside = app.(interface{ SetsDatabaseAside(private.Key) })
 	return c
@@ -84,6 +92,9 @@ func (n *Node) describe(s *Status) {
 	if full, err := n.storeProblem(); err != nil {
 		s.Warnings = append(s.Warnings, err.Error())
 		s.StoreFull = full
+	}
+	if why := n.refusesClients(); why != nil && !errors.Is(why, transport.Busy) {
+		s.PortClosed = why.Error()
 	}
 	s.CertificateExpires, s.CertificateProblem = n.host.Internal(private.Key{}).CertificateExpiry()
 	s.SnapshotsReplaced = n.scrubber.Replaced()

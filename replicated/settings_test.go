@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
@@ -264,5 +265,23 @@ func TestAnOldDirectoryDoesNotAdoptAnApplicationThatCannotReadItsLog(t *testing.
 		_, err := replicated.Start(t.Context(), &sum{}, wrong)
 		require.ErrorContains(t, err, "was written by raft")
 		require.NoError(t, s.start(c).Close(t.Context()))
+	})
+}
+
+func TestAFirstStartRefusesWhatCouldNotLast(t *testing.T) {
+	inBubble(t, func(t *testing.T, s sums) {
+		c := s.config(1, 1)
+		c.Cluster = "z\xfcrich"
+		require.ErrorContains(t, second(replicated.Open(c)), "expected valid UTF-8")
+		c.Cluster = "zürich"
+		s.close(s.start(c))
+		s.close(s.start(c))
+
+		var ids []machine.NodeID
+		for id := range machine.NodeID(65) {
+			ids = append(ids, id+1)
+		}
+		require.ErrorContains(t, second(replicated.Open(s.config(1, ids...))), "there are 65 Peers, expected at most 64")
+		s.close(s.start(s.config(1, ids[:64]...)))
 	})
 }

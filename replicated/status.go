@@ -133,6 +133,9 @@ type Status struct {
 	// is near, or else why the node's TLS files could open no new connection.
 	CertificateExpires time.Time `json:"certificate_expires,omitzero"`
 	CertificateProblem string    `json:"certificate_problem,omitempty"`
+	// PortClosed says why the node's port serves only its peers, or is "". It is no
+	// problem. Only tenet-kv reports it.
+	PortClosed string `json:"port_closed,omitempty"`
 	// SnapshotsReplaced counts the corrupt or missing snapshots that the node has
 	// replaced since its start.
 	SnapshotsReplaced uint64 `json:"snapshots_replaced,omitempty"`

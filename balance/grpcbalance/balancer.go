@@ -144,10 +144,19 @@ func outcome(ctx context.Context, d balancer.DoneInfo) error {
 		return context.Canceled
 	case code == codes.OK:
 		return nil
+	case code == codes.Internal && !d.BytesReceived && isCallersFault(d.Err):
+		return context.Canceled
 	case code == codes.Canceled && ctx.Err() != nil: // otherwise it is the server's response
 		return context.Canceled
 	case code == codes.Unavailable, code == codes.DeadlineExceeded, code == codes.Internal, code == codes.DataLoss:
 		return d.Err
 	}
 	return balance.ErrDeclined
+}
+
+// isCallersFault recognizes the errors with which grpc-go gives up a request that it cannot
+// encode. It reports bytes as sent once the stream exists, and exports no such error.
+func isCallersFault(err error) bool {
+	message := status.Convert(err).Message()
+	return strings.HasPrefix(message, "grpc: error while marshaling") || strings.HasPrefix(message, "grpc: error while compressing")
 }

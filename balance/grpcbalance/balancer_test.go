@@ -112,6 +112,13 @@ func TestOnlyFailuresEject(t *testing.T) {
 	})
 }
 
+func TestACallThatCannotBeEncodedEjectsNoServer(t *testing.T) {
+	run(t, balance.Config{Policy: balance.RoundRobin}, func(t *testing.T, c *cluster) {
+		require.Equal(t, counts{"Internal": 30}, c.call(t.Context(), 30, "\xff"))
+		require.Equal(t, counts{"a": 10, "b": 10, "c": 10}, c.call(t.Context(), 30, ""))
+	})
+}
+
 func TestWeightsZonesAndLostConnections(t *testing.T) {
 	run(t, balance.Config{Policy: balance.WeightedRoundRobin, Zone: "here"}, func(t *testing.T, c *cluster) {
 		c.resolve(balance.Backend{Address: "a", Weight: 3, Zone: "here"}, balance.Backend{Address: "b", Zone: "here"}, balance.Backend{Address: "c"})

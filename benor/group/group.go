@@ -1,7 +1,7 @@
 // Package group makes one durable yes-or-no decision among the nodes of a
 // cluster, without a leader or timeouts, for applications.
 //
-//	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers})
+//	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers, TLS: tls})
 //	d, err := group.Start(h, group.Config{ID: 1})
 //	yes, err := d.Propose(ctx, true) // the same result on every node
 //

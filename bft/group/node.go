@@ -122,6 +122,7 @@ func Start(app rsm.StateMachine, c Config) (*Node, error) {
 	hc := host.Config{
 		ID: n.id, Cluster: n.keys.Cluster, Dir: c.Dir, Listen: cmp.Or(c.Listen, n.addresses[n.id-1]), Peers: map[machine.NodeID]string{},
 		SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: peerNetwork{n.endpoint, n.serve}, Byzantine: true,
+		Insecure: true, // peerNetwork has TLS of its own
 	}
 	for i, address := range n.addresses {
 		hc.Peers[machine.NodeID(i+1)] = address

@@ -31,8 +31,9 @@ kv/cluster, they operate the whole store: see docs/operate/cluster.md.`,
 
 // connection has the flags of commands that connect to running nodes.
 type connection struct {
-	config replicated.ClientConfig
-	tls    replicated.TLS
+	config   replicated.ClientConfig
+	tls      replicated.TLS
+	hasRoles bool
 }
 
 func (c *connection) register(command *cobra.Command) {
@@ -42,10 +43,10 @@ func (c *connection) register(command *cobra.Command) {
 	flags.StringVar(&c.tls.Cert, "cert", "", "enable TLS with this client certificate file")
 	flags.StringVar(&c.tls.Key, "key", "", "private key file of the certificate")
 	flags.StringVar(&c.tls.CA, "ca", "", "file with the trusted CA certificates")
-	flags.BoolVar(&c.tls.Roles, "cert-roles", false, "require the server's certificate to have a node role in this cluster")
+	flags.BoolVar(&c.hasRoles, "cert-roles", true, "require the server's certificate to have a node role in this cluster")
 	command.MarkFlagsRequiredTogether("cert", "key", "ca")
 	command.PreRunE = func(*cobra.Command, []string) error {
-		if c.tls.Roles && c.tls.Cert == "" {
+		if flags.Changed("cert-roles") && c.hasRoles && c.tls.Cert == "" {
 			return errors.New("--cert-roles needs --cert, --key and --ca")
 		}
 		return nil
@@ -59,6 +60,7 @@ func registerGroup(flags *pflag.FlagSet, group *uint64) {
 // client returns the configuration that the flags stand for.
 func (c *connection) client() replicated.ClientConfig {
 	if c.tls.Cert != "" {
+		c.tls.NoRoles = !c.hasRoles
 		c.config.TLS = &c.tls
 	}
 	return c.config

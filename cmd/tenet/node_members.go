@@ -58,6 +58,9 @@ func onMembers(command *cobra.Command, parse func(string) (memberEdit, error)) *
 				return err
 			})
 			done = err == nil
+			if errors.Is(err, errOneShard) {
+				fmt.Fprintln(command.ErrOrStderr(), "note:", err)
+			}
 			if !done && !errors.Is(err, errOneShard) && !errors.Is(err, cluster.ErrNotStore) {
 				return err
 			}

@@ -74,8 +74,8 @@ func shareAPort(t *testing.T, nodeTLS bool, web string) {
 	status := []string{"node", "status", address}
 	if nodeTLS {
 		file := selfSignedFile(t)
-		config.TLS = &replicated.TLS{Cert: file, Key: file, CA: file}
-		status = append(status, "--cert", file, "--key", file, "--ca", file)
+		config.TLS = &replicated.TLS{Cert: file, Key: file, CA: file, NoRoles: true}
+		status = append(status, "--cert", file, "--key", file, "--ca", file, "--cert-roles=false")
 	}
 	n, err := replicated.Start(t.Context(), &sum{}, config)
 	require.NoError(t, err)

@@ -211,6 +211,11 @@ func writeNodes(w io.Writer, answers []nodeStatus) error {
 			fmt.Fprintf(w, "node %d: %s\n", a.Status.ID, problem)
 		}
 	}
+	for _, a := range answers {
+		if a.Status != nil && a.Status.PortClosed != "" {
+			fmt.Fprintf(w, "note: node %d: %s\n", a.Status.ID, a.Status.PortClosed)
+		}
+	}
 	// This is no problem, and the same at all nodes.
 	for _, a := range answers {
 		if a.Status != nil && a.Status.FinalizationDue != "" {

@@ -46,10 +46,10 @@ type storeChange struct {
 }
 
 // errOneShard means that the caller must make the change in the selected group.
-var errOneShard = errors.New("the change concerns one shard")
+var errOneShard = errors.New("this changes one shard of the kv/cluster: repeat it with --group for each other shard that has the node")
 
 var errWholeStore = errors.New("a kv/cluster changes its members as a whole, and has no witnesses or learners of your choice: " +
-	"use tenet node add or remove without --group, --learner and --witness; a repeated add completes an earlier one")
+	"use tenet node add or remove without --group, --learner and --witness; add also promotes a learner, and completes an earlier add")
 
 // run makes the change. config selects the group that a learner or witness is removed from.
 func (s *storeChange) run(ctx context.Context, c *cluster.Client, addresses []string, config replicated.ClientConfig) error {

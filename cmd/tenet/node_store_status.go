@@ -142,6 +142,7 @@ func (v *storeView) writeShards(w io.Writer) error {
 
 // verify compares the replicas of each shard, and those of the map.
 func (v *storeView) verify(ctx context.Context, w io.Writer, c replicated.ClientConfig) (all error) {
+	omitted := []string{"the causal and eventual keys, if there are any"}
 	for _, sh := range v.groups() {
 		c.Group = 1 + uint64(sh.Number)
 		soon, cancel := context.WithTimeout(ctx, 10*time.Second)
@@ -155,12 +156,18 @@ func (v *storeView) verify(ctx context.Context, w io.Writer, c replicated.Client
 			if _ = client.Close(); err == nil { // Close never fails
 				fmt.Fprintf(w, "shard %d: %d replicas have the digest %.16s at index %d\n", sh.Number, len(result.Members), result.Members[0].Digest, result.Index)
 			}
+			if err == nil && len(result.Members) == 1 {
+				omitted = append(omitted, fmt.Sprintf("shard %d, because it has only one replica", sh.Number))
+			}
 		}
 		if cancel(); err != nil {
 			all = errors.Join(all, fmt.Errorf("shard %d: %w", sh.Number, err))
 		}
 	}
-	return all
+	if all != nil {
+		return all
+	}
+	return notCompared(w, omitted...)
 }
 
 // groups returns the shards, and with them shard 0, whose group runs even if the map

@@ -64,7 +64,9 @@ func do(t *testing.T, args ...string) string {
 
 func TestNodeVerify(t *testing.T) {
 	n, address := startNode(t, t.TempDir())
-	require.Regexp(t, `DIGEST\n1 +2 +[0-9a-f]{64}\n$`, do(t, "node", "verify", "--cluster", "sums", address))
+	verdict, verified, _ := tenet(t, "", "node", "verify", "--cluster", "sums", address)
+	require.Equal(t, exitUndecided, verdict)
+	require.Regexp(t, `DIGEST\n1 +2 +[0-9a-f]{64}\nnot compared: the state, because it has only one replica\n$`, verified)
 	require.NoError(t, n.Close(t.Context()))
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"text/tabwriter"
 	"time"
 
@@ -25,7 +26,8 @@ compares the replicas of each shard in turn, unless --group selects one. In any 
 compares only the group that --group selects.
 
 A member that differs from a majority of the voters stops. The exit code is 2 if the digests differ,
-or if a member has none. See docs/build/upgrades.md.`,
+or if a member has none. It is 3 if something was not compared: a single replica, or the causal
+and eventual keys of a kv/cluster, whose copies may differ at any time. See docs/build/upgrades.md.`,
 		Example: `  tenet node verify 10.0.0.1:7001`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, addresses []string) error {
@@ -55,10 +57,21 @@ or if a member has none. See docs/build/upgrades.md.`,
 				}
 				fmt.Fprintf(table, "%d\t%d\t%s\n", m.ID, v.Index, digest)
 			}
-			return errors.Join(err, table.Flush())
+			if err := errors.Join(err, table.Flush()); err != nil || len(v.Members) > 1 {
+				return err
+			}
+			return notCompared(command.OutOrStdout(), "the state, because it has only one replica")
 		},
 	}
 	to.register(command)
 	command.Flags().DurationVar(&timeout, "timeout", time.Hour, "time limit; the members finish hashing even after it")
 	return command
+}
+
+// notCompared ends a command that has found no difference in the rest.
+func notCompared(w io.Writer, what ...string) error {
+	for _, part := range what {
+		fmt.Fprintln(w, "not compared:", part)
+	}
+	return exitCode(exitUndecided)
 }

@@ -36,7 +36,7 @@ use an installed tenet: go run turns every failure into exit code 1.`,
 	addGroup(root, "Start here", newDemo(), newVerify())
 	addGroup(root, "Check your own system", newHistory(), newSpec())
 	addGroup(root, "Search the protocols for bugs", newExplore(), newSimulate(), newReplay(), newMutants())
-	addGroup(root, "Run and operate a cluster", newKV(), newLock(), newNode(), newInDoubt(), newBFT())
+	addGroup(root, "Run and operate a cluster", newKV(), newLock(), newNode(), newCert(), newInDoubt(), newBFT())
 	addGroup(root, "Compare designs and settings", newDetector(), newScale(), newLimits())
 	root.AddCommand(newVersion())
 	root.SetFlagErrorFunc(suggestFlag)

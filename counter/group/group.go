@@ -2,7 +2,7 @@
 // accepts updates, even while partitioned, and all nodes converge on the same
 // value.
 //
-//	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers})
+//	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers, TLS: tls})
 //	likes, err := group.Start(h, group.Config{})
 //	err = likes.Add(ctx, 1)        // returns once durable on this node
 //	value, err := likes.Value(ctx) // may lag behind other nodes

@@ -73,7 +73,6 @@ spec:
             - --cert=/certs/peer/tls.crt
             - --key=/certs/peer/tls.key
             - --ca=/certs/peer/ca.crt
-            - --cert-roles
             - --http=:8080
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

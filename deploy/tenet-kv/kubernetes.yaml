@@ -74,7 +74,6 @@ spec:
             - --cert=/certs/peer/tls.crt
             - --key=/certs/peer/tls.key
             - --ca=/certs/peer/ca.crt
-            - --cert-roles
             - --client-listen=:2379
             - --advertise-client-urls=https://$(POD_NAME).tenet-kv-peers.$(POD_NAMESPACE).svc:2379
             - --client-cert=/certs/server/tls.crt

@@ -13,10 +13,11 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/detector/internal/mesh"
+	"github.com/tenet-go/tenet/internal/consent"
 	"github.com/tenet-go/tenet/internal/creation"
 )
 
-// Config configures a member. Beyond loopback, it needs Cluster or Keys.
+// Config configures a member. Beyond loopback, it needs Keys, or Insecure and Cluster.
 type Config struct {
 	// Name identifies the member, in at most 128 bytes. "" means its address. Of two
 	// running processes with one name, the younger stops with ErrNameTaken.
@@ -50,6 +51,9 @@ type Config struct {
 	// Keys switches on AES-GCM. It has up to 8 keys of 16, 24 or 32 bytes. The first
 	// one encrypts, and all decrypt.
 	Keys [][]byte
+	// Insecure says that the network is trusted. A member that listens beyond loopback
+	// needs it or Keys. With Keys, it has no effect.
+	Insecure bool
 	// Interval is the time between two probes, and the unit of all timeouts. 0 means
 	// 1 s. It should be equal on all members, and at least 3 round-trip times.
 	Interval time.Duration
@@ -81,7 +85,7 @@ func (c *Config) complete() (*detector.Protocol, *envelope, error) {
 	protocol, protocolErr := detector.New(detector.Config{Interval: c.Interval, Suspicion: cmp.Or(c.Suspicion, defaultSuspicion), Tolerance: tolerance})
 	envelope, keysErr := newEnvelope(c.Cluster, c.Keys)
 	wrong := []error{
-		c.checkLabel(), protocolErr, keysErr, checkSize("Name", len(c.Name), mesh.MaxName), checkSize("Meta", len(c.Meta), mesh.MaxMeta),
+		c.checkOpen(), protocolErr, keysErr, checkSize("Name", len(c.Name), mesh.MaxName), checkSize("Meta", len(c.Meta), mesh.MaxMeta),
 		checkSize("Advertise", len(c.Advertise), mesh.MaxAddr),
 	}
 	if c.Advertise != "" && c.Socket == nil {
@@ -97,14 +101,20 @@ func (c *Config) complete() (*detector.Protocol, *envelope, error) {
 	return protocol, envelope, errors.Join(wrong...)
 }
 
-// checkLabel keeps two clusters with default settings from merging for good.
-func (c *Config) checkLabel() error {
-	isLocal := c.Socket != nil || creation.IsLocal(nil, c.Listen)
-	if isLocal || c.Cluster != "" || len(c.Keys) > 0 {
+// checkOpen keeps strangers out, and two clusters with default settings from merging for good.
+func (c *Config) checkOpen() error {
+	if c.Socket != nil || len(c.Keys) > 0 || creation.IsLocal(nil, c.Listen) {
 		return nil
 	}
-	return errors.New("the member listens beyond loopback, and nothing keeps it apart from other clusters: " +
-		"set Cluster to a label of your own, or set Keys; in a cluster that already runs without them, use gossip.NoLabel")
+	var wrong []error
+	if !c.Insecure {
+		wrong = append(wrong, consent.Check(c.Listen, "give all members the same Keys"))
+	}
+	if c.Cluster == "" {
+		wrong = append(wrong, errors.New("without Keys, nothing keeps the member apart from other clusters: "+
+			"set Cluster to a label of your own; in a cluster that already runs without one, use gossip.NoLabel"))
+	}
+	return errors.Join(wrong...)
 }
 
 func checkSize(what string, size, limit int) error {

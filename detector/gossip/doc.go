@@ -1,7 +1,7 @@
 // Package gossip tells the processes of a cluster which of them are running, for
 // applications. It needs one UDP port and no disk.
 //
-//	node, err := gossip.Start(gossip.Config{Cluster: "cache", Name: "cache-1", Seeds: []string{"cache.internal:7946"}})
+//	node, err := gossip.Start(gossip.Config{Name: "cache-1", Keys: keys, Seeds: []string{"cache.internal:7946"}})
 //	...
 //	defer node.Shutdown(context.Background())
 //	for event := range node.Events(ctx) {

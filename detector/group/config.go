@@ -50,6 +50,9 @@ type Config struct {
 	// TLS enables mutual TLS on all connections. Nil means plaintext, in which
 	// case anyone who can reach Listen is trusted.
 	TLS *transport.TLS
+	// Insecure says that the network is trusted. A node that listens beyond loopback
+	// needs it or TLS, or fails with transport.ErrOpen. With TLS, it has no effect.
+	Insecure bool
 	// Detection configures failure detection. The zero value suits a network
 	// within one region. Its Members field is ignored.
 	Detection detector.Config
@@ -100,7 +103,7 @@ func (c *Config) complete() (host.Config, error) {
 	}
 	return host.Config{
 		ID: c.ID, Cluster: c.Group, Dir: c.Dir, Listen: cmp.Or(c.Listen, c.Address), Peers: c.Peers, MembersChange: true, AnyPeer: open,
-		TLS: c.TLS, SegmentBytes: 1 << 20, Application: "detector", Logger: c.Logger, Folder: c.Folder, Network: c.Network,
+		TLS: c.TLS, Insecure: c.Insecure, SegmentBytes: 1 << 20, Application: "detector", Logger: c.Logger, Folder: c.Folder, Network: c.Network,
 		Shared: []host.Setting{{Name: "the use of Heartbeats", Value: fmt.Sprint(c.Detection.Heartbeats != nil), Changeable: true}},
 	}, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet"
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/detector/group"
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/loopback"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -56,7 +57,9 @@ func Example() {
 
 // A new member joins a running group through one of its members.
 func ExampleJoin() {
-	d, err := group.Join(group.Config{Group: "workers", ID: 4, Dir: "data/4", Address: "10.0.0.4:7001", Seeds: []string{"10.0.0.1:7001"}})
+	seeds := []string{"10.0.0.1:7001"}
+	tls := &transport.TLS{Cert: "node-4.pem", Key: "node-4.key", CA: "ca.pem"}
+	d, err := group.Join(group.Config{Group: "workers", ID: 4, Dir: "data/4", Address: "10.0.0.4:7001", Seeds: seeds, TLS: tls})
 	if err != nil {
 		log.Panic(err)
 	}

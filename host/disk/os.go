@@ -51,7 +51,7 @@ func makeFolder(path string, sync func(dir string) error) error {
 		return err
 	}
 	// Another process may make it at the same time.
-	if err := os.Mkdir(path, 0o750); err != nil && !os.IsExist(err) {
+	if err := os.Mkdir(path, 0o700); err != nil && !os.IsExist(err) {
 		return err
 	}
 	return sync(above)
@@ -147,7 +147,7 @@ func (f folder) Lock() (unlock func() error, err error) {
 	path := filepath.Join(string(f), lockName)
 	// The file stays when the lock is released: removing it might remove the
 	// file that another process has just locked.
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o640)
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, err
 	}

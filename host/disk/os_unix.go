@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/internal/private"
 )
 
-func openFile(path string, flags int) (*os.File, error) { return os.OpenFile(path, flags, 0o640) }
+func openFile(path string, flags int) (*os.File, error) { return os.OpenFile(path, flags, 0o600) }
 
 func rename(from, to string) error { return os.Rename(from, to) }
 

@@ -43,7 +43,7 @@ func (t *Transport) welcome(raw net.Conn) {
 		host = h
 	}
 	raw.SetDeadline(t.rt.Now().Add(handshakeTimeout)) //nolint:errcheck // reading fails too then
-	conn, isNode, err := t.config.TLS.server(raw)
+	conn, err := t.config.TLS.server(raw)
 	if err != nil {
 		t.handshakeFailed(host, err)
 		return
@@ -53,9 +53,9 @@ func (t *Transport) welcome(raw net.Conn) {
 		t.handshakeFailed(host, err)
 		return
 	}
-	version, refused := t.judge(conn, theirs, t.offerOn(raw, theirs.purpose), isNode)
+	version, refused := t.judge(conn, theirs, t.offerOn(raw, theirs.purpose))
 	if refused != nil {
-		t.reject(conn, host, theirs, refused, isNode)
+		t.reject(conn, host, theirs, refused)
 		return
 	}
 	if theirs.purpose == forClient {
@@ -82,14 +82,11 @@ func (t *Transport) welcome(raw net.Conn) {
 }
 
 // reject sends a refusal, and tells the handler about a node that may be of another cluster.
-func (t *Transport) reject(conn net.Conn, host string, theirs *hello, refused *RefusedError, isNode bool) {
+func (t *Transport) reject(conn net.Conn, host string, theirs *hello, refused *RefusedError) {
 	if refused.Reason != NoCluster { // the node logs that itself
 		t.refusals.report(t.config.Logger, host, theirs.from, refused)
 	}
 	t.answer(conn, theirs, 0, refused) //nolint:errcheck // the connection ends anyway
-	if !isNode {
-		return
-	}
 	if refused.Reason == NoCommonVersion {
 		t.reportIncompatible(theirs, refused)
 	}
@@ -101,7 +98,7 @@ func (t *Transport) reject(conn net.Conn, host string, theirs *hello, refused *R
 // handshakeFailed logs why an accepted connection has brought no hello. A node
 // that shuts down ends its handshakes at any point, and so does a health check.
 func (t *Transport) handshakeFailed(host string, err error) {
-	if hungUp(err) {
+	if hungUp(err) || isProbe(err) {
 		t.config.Logger.Debug("transport: a connection ended during its handshake", "from", host, "error", err)
 		return
 	}
@@ -140,8 +137,29 @@ func (t *Transport) response(to *hello, version uint16, refused *RefusedError) *
 	return h
 }
 
+// clientRefuser is a Handler that may close some kinds of connection.
+type clientRefuser interface {
+	// RefuseClient returns why, or nil. An error that matches Busy is temporary.
+	RefuseClient(kind string) error
+}
+
+func (t *Transport) refuseClient(kind string) *RefusedError {
+	h, ok := t.config.Handler.(clientRefuser)
+	if !ok {
+		return nil
+	}
+	switch why := h.RefuseClient(kind); {
+	case why == nil:
+		return nil
+	case errors.Is(why, Busy):
+		return refuse(Busy, "%v", why)
+	default:
+		return refuse(WrongRole, "%v", why)
+	}
+}
+
 // judge decides whether to accept the sender of a hello.
-func (t *Transport) judge(conn net.Conn, h *hello, offered versions, isNode bool) (version uint16, refused *RefusedError) {
+func (t *Transport) judge(conn net.Conn, h *hello, offered versions) (version uint16, refused *RefusedError) {
 	wrongRole := t.config.TLS.require(conn, t.config.Cluster, t.config.roleFor(h))
 	version, ok := offered.common(h.versions)
 	waiting := t.refuseWhileWaiting(h)
@@ -155,7 +173,7 @@ func (t *Transport) judge(conn net.Conn, h *hello, offered versions, isNode bool
 	case waiting != nil:
 		return 0, waiting
 	case h.purpose == forClient:
-		return version, nil
+		return version, t.refuseClient(h.kind)
 	case h.origin != t.config.Origin:
 		return 0, refuseOrigin(t.config.Self, t.config.Origin, h.from, h.origin)
 	case clusterid.Differ(h.clusterID, t.clusterID()):
@@ -168,8 +186,6 @@ func (t *Transport) judge(conn net.Conn, h *hello, offered versions, isNode bool
 		return 0, refuse(OtherSettings, "node %d has %q, node %d has %q", t.config.Self, t.config.Settings, h.from, h.settings)
 	case !t.hears(h):
 		return 0, refuse(UnknownNode, "node %d is not among the peers of node %d", h.from, t.config.Self)
-	case !isNode:
-		return 0, refuse(NotANode, "the certificate presented as node %d is not a node certificate", h.from)
 	}
 	return version, nil
 }

@@ -16,8 +16,21 @@ import (
 
 // TLS has the credentials of a node, client or tool. Both ends of a connection
 // present a certificate that a trusted certificate authority (CA) has signed.
-// Host names in certificates are not compared with addresses. Set Roles:
-// otherwise every certificate of the CA has full access.
+// Host names in certificates are not compared with addresses. "tenet cert" creates
+// all files.
+//
+// A certificate needs a role. That is a URI among its subject alternative names,
+// where NAME is the cluster's name:
+//
+//	tenet://cluster/NAME/client  may connect as a client
+//	tenet://cluster/NAME/admin   also passes [TLS.RequireAdmin]
+//	tenet://cluster/NAME/node/3  may act as node 3, and connect as a client
+//	tenet://cluster/NAME/peer    may act as any node, and join by itself
+//
+// A node does not start unless its own certificate names it. It checks its peers'
+// IDs both when it accepts a connection and when it dials. A client checks that it
+// has reached a node. See
+// https://github.com/tenet-go/tenet/blob/main/docs/operate/certificates.md.
 //
 // The files are read for each connection, so renewal needs no restart. If they
 // are unreadable or do not match, as during a replacement, the last good
@@ -34,26 +47,14 @@ type TLS struct {
 	// Load is used instead of the files, if it is not nil. It is called for
 	// each connection.
 	Load func() (tls.Certificate, *x509.CertPool, error)
-	// NodeName is a DNS name that node certificates have and client
-	// certificates lack, so that a client cannot act as a node. If it is empty,
-	// any trusted certificate passes this check.
-	NodeName string
-	// Roles requires a role in the certificate of the other end. A role is a URI
-	// among the subject alternative names, where NAME is the cluster's name:
-	//
-	//	tenet://cluster/NAME/client  may connect as a client
-	//	tenet://cluster/NAME/admin   also passes [TLS.RequireAdmin]
-	//	tenet://cluster/NAME/node/3  may act as node 3, and connect as a client
-	//	tenet://cluster/NAME/peer    may act as any node, and join by itself
-	//
-	// A node does not start unless its own certificate names it. A client checks
-	// that it has reached a node. Each end decides for itself, so a cluster can
-	// switch one node at a time. See
-	// https://github.com/tenet-go/tenet/blob/main/docs/operate/certificates.md.
-	//
-	// A node checks its peers' IDs both when it accepts a connection and when
-	// it dials.
-	Roles bool
+	// NoRoles is for certificates without roles. Every certificate of the CA can then act
+	// as any node, and as an administrator. Each end decides for itself, so a cluster can
+	// switch one node at a time.
+	NoRoles bool
+	// AllowPlaintext is for the move of a running cluster to TLS. This end then also accepts
+	// plaintext connections, with every role, and dials in plaintext where the other end has
+	// no TLS. So nothing is protected yet, which a node reports as a problem.
+	AllowPlaintext bool
 	// ClientCert and ClientKey, if set, are the PEM files that this end presents
 	// when it dials, also with Load. Cert then needs to be valid only for server
 	// authentication. While these files are invalid, dialing fails.
@@ -173,21 +174,27 @@ func (c *TLS) client(ctx context.Context, raw net.Conn) (_ net.Conn, used *crede
 		// it is done here.
 		InsecureSkipVerify: true,
 		VerifyConnection: func(s tls.ConnectionState) error {
-			return verify(s.PeerCertificates, now.authorities, c.NodeName)
+			return verify(s.PeerCertificates, now.authorities)
 		},
 	})
 	return conn, &credentials{own, now.authorities}, conn.HandshakeContext(ctx)
 }
 
-// server does the handshake of TLS as the end that is connected to. isNode
-// reports whether the certificate of the other end is valid for a node.
-func (c *TLS) server(raw net.Conn) (conn net.Conn, isNode bool, err error) {
+// server does the handshake of TLS as the end that is connected to.
+func (c *TLS) server(raw net.Conn) (net.Conn, error) {
 	if c == nil {
-		return raw, true, nil
+		return raw, nil
+	}
+	if c.AllowPlaintext {
+		conn, usesTLS, err := sniff(raw)
+		if err != nil || !usesTLS {
+			return conn, err
+		}
+		raw = conn
 	}
 	now, err := c.load()
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	secure := tls.Server(raw, &tls.Config{
 		MinVersion:             tls.VersionTLS13,
@@ -196,17 +203,12 @@ func (c *TLS) server(raw net.Conn) (conn net.Conn, isNode bool, err error) {
 		ClientCAs:              now.authorities,
 		SessionTicketsDisabled: true, // each connection shows its certificate
 	})
-	if err := secure.Handshake(); err != nil {
-		return nil, false, err
-	}
-	shown := secure.ConnectionState().PeerCertificates[0]
-	return secure, c.NodeName == "" || shown.VerifyHostname(c.NodeName) == nil, nil
+	return secure, secure.Handshake()
 }
 
-// verify checks the certificates that a node shows to the end that connects. An
-// empty name is not checked.
-func verify(shown []*x509.Certificate, authorities *x509.CertPool, name string) error {
+// verify checks the certificates that a node shows to the end that connects.
+func verify(shown []*x509.Certificate, authorities *x509.CertPool) error {
 	between := poolOf(shown[1:]) // a server shows at least one
-	_, err := shown[0].Verify(x509.VerifyOptions{Roots: authorities, Intermediates: between, DNSName: name})
+	_, err := shown[0].Verify(x509.VerifyOptions{Roots: authorities, Intermediates: between})
 	return err
 }

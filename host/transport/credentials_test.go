@@ -63,7 +63,7 @@ func (a *authority) issue(folder, name string, end time.Time) *TLS {
 	})
 	secret, err := x509.MarshalPKCS8PrivateKey(key)
 	require.NoError(a.t, err)
-	c := &TLS{Cert: filepath.Join(folder, "cert.pem"), Key: filepath.Join(folder, "key.pem"), CA: filepath.Join(folder, "ca.pem")}
+	c := &TLS{Cert: filepath.Join(folder, "cert.pem"), Key: filepath.Join(folder, "key.pem"), CA: filepath.Join(folder, "ca.pem"), NoRoles: true}
 	for file, block := range map[string]*pem.Block{
 		c.Cert: {Type: "CERTIFICATE", Bytes: cert.Raw},
 		c.Key:  {Type: "PRIVATE KEY", Bytes: secret},
@@ -135,8 +135,7 @@ func TestBadCertificatesAreRefused(t *testing.T) {
 	require.ErrorContains(t, dial("another authority", trusting(other.issue(t.TempDir(), "client", later()))), "unknown certificate authority")
 	require.ErrorContains(t, dial("expired", good.issue(t.TempDir(), "client", time.Now().Add(-time.Minute))), "expired certificate")
 	require.Error(t, dial("plain text", nil))
-	require.ErrorContains(t, dial("not the node's name", named(good.issue(t.TempDir(), "client", later()), "other")), "not other")
-	empty := trusting(&TLS{})
+	empty := trusting(&TLS{NoRoles: true})
 	empty.Load = func() (tls.Certificate, *x509.CertPool, error) {
 		pool := x509.NewCertPool()
 		pool.AddCert(good.cert)
@@ -147,28 +146,6 @@ func TestBadCertificatesAreRefused(t *testing.T) {
 	require.Equal(t, "good", <-served)
 	require.Empty(t, served)
 	require.Equal(t, 1, log.count("rejected a connection"), "they come from one host")
-}
-
-func named(c *TLS, node string) *TLS {
-	c.NodeName = node
-	return c
-}
-
-// A client has a certificate of the same authority, and claims to be node 2.
-func TestClientsCannotSayThatTheyAreNodes(t *testing.T) {
-	a := newAuthority(t)
-	one, two := newInbox(), newInbox()
-	nodes := onLoopback(t, 2, []Handler{one, two}, func(c *Config) {
-		c.TLS = named(a.issue(t.TempDir(), "node", later()), "node")
-	})
-	nodes[1].Send(1, 0, text("node"))
-	require.Equal(t, "2 on 0: node", <-one.arrived)
-
-	raw, err := TCP.Dial(t.Context(), nodes[0].Address().String())
-	require.NoError(t, err)
-	defer raw.Close()
-	_, _, err = greet(t.Context(), raw, a.issue(t.TempDir(), "client", later()), &hello{versions: ours, from: 2, to: 1, cluster: "test", folder: [16]byte{2}})
-	require.ErrorIs(t, err, NotANode)
 }
 
 func TestASlowReadDoesNotReplaceNewerCredentials(t *testing.T) {

@@ -35,7 +35,7 @@ func (c *TLS) Inspect(_ private.Key, cluster string, self machine.NodeID, hasPee
 		}
 		chain := longestLasting(shown, roots)
 		found.Chains = append(found.Chains, chain)
-		return cmp.Or(c.checkAsPeer(chain, roots, usage), c.checkNodeRole(shown[0], cluster, self))
+		return cmp.Or(checkAsPeer(chain, roots, usage), c.checkNodeRole(shown[0], cluster, self))
 	}
 
 	fault := check(now.own, x509.ExtKeyUsageServerAuth)
@@ -59,7 +59,7 @@ func (c *TLS) Inspect(_ private.Key, cluster string, self machine.NodeID, hasPee
 
 // checkAsPeer returns why a peer that trusts roots would refuse a chain, with the
 // remedy. It ignores an expiry, which has a report of its own.
-func (c *TLS) checkAsPeer(chain []*x509.Certificate, roots *x509.CertPool, usage x509.ExtKeyUsage) error {
+func checkAsPeer(chain []*x509.Certificate, roots *x509.CertPool, usage x509.ExtKeyUsage) error {
 	now := time.Now()
 	for _, cert := range chain {
 		if now.After(cert.NotAfter) {
@@ -83,14 +83,12 @@ func (c *TLS) checkAsPeer(chain []*x509.Certificate, roots *x509.CertPool, usage
 		return fmt.Errorf("%w: append its intermediates to the certificate file, or add its CA to the CA file of every node", err)
 	case err != nil:
 		return fmt.Errorf("%w: replace it", err)
-	case c.NodeName != "" && chain[0].VerifyHostname(c.NodeName) != nil:
-		return fmt.Errorf("it lacks the DNS name of nodes: issue it for %q", c.NodeName)
 	}
 	return nil
 }
 
 func (c *TLS) checkNodeRole(cert *x509.Certificate, cluster string, self machine.NodeID) error {
-	if refused := checkRole(cert, cluster, nodeRole(self)); c.Roles && refused != nil {
+	if refused := checkRole(cert, cluster, nodeRole(self)); !c.NoRoles && refused != nil {
 		return errors.New(refused.Detail)
 	}
 	return nil

@@ -20,14 +20,14 @@ type Network interface {
 	//
 	// A connection that Dial returns may have the method "DialTLS() *TLS". Its
 	// result then replaces the configured credentials for that connection, and nil
-	// means plaintext. Credentials with Roles or a NodeName are never replaced, and
+	// means plaintext. Only credentials with NoRoles are replaced, and
 	// accepted connections always use the configured ones.
 	Dial(ctx context.Context, address string) (net.Conn, error)
 }
 
 // forDialed returns the credentials for a connection that Network.Dial has made.
 func (c *TLS) forDialed(raw net.Conn) *TLS {
-	if c != nil && (c.Roles || c.NodeName != "") { // these checks need a certificate
+	if c != nil && !c.NoRoles { // roles need a certificate
 		return c
 	}
 	if chooser, ok := raw.(interface{ DialTLS() *TLS }); ok {

@@ -25,7 +25,6 @@ func TestADialedConnectionChoosesItsCredentials(t *testing.T) {
 		"TLS from a plaintext node":   {listener: issue(), chosen: issue(), connects: true},
 		"plaintext from a TLS node":   {configured: issue(), connects: true},
 		"plaintext to a TLS listener": {listener: issue(), configured: issue()},
-		"plaintext despite a name":    {configured: named(issue(), "node")},
 		"plaintext despite roles":     {configured: a.grant("client", true)},
 	} {
 		t.Run(name, func(t *testing.T) {

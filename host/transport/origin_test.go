@@ -23,7 +23,7 @@ func TestNodesOfDifferentOriginsRefuseEachOther(t *testing.T) {
 		other := nodes[1-i]
 		conn, err := TCP.Dial(t.Context(), other.Address().String())
 		require.NoError(t, err)
-		_, _, err = n.peers[other.config.Self].greet(t.Context(), conn, forMessages)
+		_, _, err = n.peers[other.config.Self].greet(t.Context(), conn, nil, forMessages)
 		require.ErrorIs(t, err, OtherOrigin)
 		require.ErrorContains(t, err, "node 1 started empty")
 		require.ErrorContains(t, err, `node 2 started from the backup or recovery "BACKUP"`)

@@ -86,7 +86,7 @@ func selfSignedTLS(t *testing.T) *transport.TLS {
 	require.NoError(t, err)
 	pool := x509.NewCertPool()
 	pool.AddCert(cert)
-	return &transport.TLS{Load: func() (tls.Certificate, *x509.CertPool, error) {
+	return &transport.TLS{NoRoles: true, Load: func() (tls.Certificate, *x509.CertPool, error) {
 		return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, pool, nil
 	}}
 }

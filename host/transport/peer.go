@@ -194,14 +194,15 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	defer p.t.forget(raw)
 	ctx, cancel := p.t.rt.WithTimeout(p.t.closing, handshakeTimeout)
 	defer cancel()
-	conn, answer, err := p.greet(ctx, raw, why)
+	tls := p.t.config.TLS.toward(ctx, p.t.config.Network, address)
+	conn, answer, err := p.greet(ctx, raw, tls, why)
 	if err != nil {
 		from.discard()
 		// An empty node is like one that has not started yet.
 		if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, NoCluster) {
 			return noResponse{err}
 		}
-		return explainHangUp(ctx, p.t.config.Network, address, p.t.config.TLS.forDialed(raw), err)
+		return explainHangUp(ctx, p.t.config.Network, address, tls.forDialed(raw), err)
 	}
 	if refused := p.meet(answer.folder); refused != nil {
 		from.discard()
@@ -276,13 +277,13 @@ type directoryKeeper interface {
 }
 
 // greet does the handshake, within the time of ctx.
-func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, *hello, error) {
+func (p *peer) greet(ctx context.Context, raw net.Conn, tls *TLS, why purpose) (net.Conn, *hello, error) {
 	c := &p.t.config
 	expects := ""
 	if h, ok := c.Handler.(directoryKeeper); ok {
 		expects = h.DirectoryOf(p.id)
 	}
-	return greet(ctx, raw, c.TLS, &hello{
+	return greet(ctx, raw, tls, &hello{
 		versions: p.t.offerOn(raw, why), purpose: why, from: c.Self, to: p.id, folder: c.Folder, cluster: c.Cluster, origin: c.Origin,
 		settings: c.Settings, shared: c.Shared, address: p.t.lookUp(c.Self), expects: expects,
 		clusterID: p.t.clusterID(),

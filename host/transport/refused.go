@@ -33,7 +33,7 @@ const (
 	// Busy means that an earlier connection of the node is still being handled,
 	// or that there are too many clients.
 	Busy
-	// NotANode means that the certificate is not a node certificate.
+	// NotANode means that a node of release 7 has missed its TLS.NodeName in the certificate.
 	NotANode
 	// OtherOrigin means that the nodes started from different backups or
 	// recoveries.
@@ -43,7 +43,7 @@ const (
 	// OtherSettings means that the nodes have different settings.
 	OtherSettings
 	// WrongRole means that the certificate lacks the required role. See
-	// [TLS.Roles].
+	// [TLS].
 	WrongRole
 	// OtherClusterID means that the nodes are of two clusters with one name.
 	OtherClusterID

@@ -41,6 +41,7 @@ func DialResponder(
 	}
 	ctx, cancel := sched.Of(network).WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
+	tls = tls.toward(ctx, network, address)
 	conn, theirs, err := greet(ctx, raw, tls, &hello{versions: ours, purpose: forClient, cluster: cluster, kind: kind})
 	if err != nil {
 		raw.Close() // it is not used

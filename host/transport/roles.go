@@ -14,7 +14,7 @@ import (
 )
 
 // A role is the end of a URI among the subject alternative names of a
-// certificate: tenet://cluster/NAME/ROLE. See [TLS.Roles].
+// certificate: tenet://cluster/NAME/ROLE. See [TLS].
 const (
 	roleScheme = "tenet"
 	roleHost   = "cluster"
@@ -62,19 +62,22 @@ func checkRole(cert *x509.Certificate, cluster, needed string) *RefusedError {
 		has = append(has, u.String())
 	}
 	if has == nil {
-		has = []string{"no role"}
+		has = []string{"no role, which takes TLS.NoRoles (flag -cert-roles=false) at all ends"}
 	}
 	return refuse(WrongRole, "the certificate %.64q has %.300s, expected the URI %v: see docs/operate/certificates.md",
 		cert.Subject.CommonName, strings.Join(has, " and "), &url.URL{Scheme: roleScheme, Host: roleHost, Path: prefix + needed})
 }
 
-// require refuses the other end of conn unless it may act in a role. Without
-// Roles, it refuses nobody.
+// require refuses the other end of conn unless it may act in a role. With
+// NoRoles, it refuses nobody.
 func (c *TLS) require(conn net.Conn, cluster, role string) *RefusedError {
-	if c == nil || !c.Roles {
+	if c == nil || c.NoRoles {
 		return nil
 	}
 	secure, ok := conn.(*tls.Conn)
+	if !ok && c.AllowPlaintext {
+		return nil
+	}
 	if !ok || len(secure.ConnectionState().PeerCertificates) == 0 {
 		return refuse(WrongRole, "the connection has no certificate")
 	}
@@ -83,7 +86,7 @@ func (c *TLS) require(conn net.Conn, cluster, role string) *RefusedError {
 
 // RequireAdmin returns a [RefusedError] with the reason [WrongRole] unless the
 // other end of conn is an administrator of the cluster. conn is the connection
-// that [Handler.Serve] was called with. If c is nil or Roles is false, everyone
+// that [Handler.Serve] was called with. If c is nil or has NoRoles, everyone
 // is an administrator.
 func (c *TLS) RequireAdmin(conn net.Conn, cluster string) error {
 	if refused := c.require(conn, cluster, adminRole); refused != nil {
@@ -121,7 +124,7 @@ func (c *Config) roleFor(h *hello) string {
 
 // checkOwnRole returns an error if peers would refuse this node's certificate.
 func (c *TLS) checkOwnRole(cluster string, self machine.NodeID) error {
-	if !c.Roles {
+	if c.NoRoles {
 		return nil
 	}
 	now, err := c.load()

@@ -55,7 +55,7 @@ func (a *authority) grant(role string, roles bool) *TLS {
 	cert, key := a.sign(withURIs(a.t, "tenet://cluster/"+role))
 	pool := x509.NewCertPool()
 	pool.AddCert(a.cert)
-	return &TLS{Roles: roles, Load: func() (tls.Certificate, *x509.CertPool, error) {
+	return &TLS{NoRoles: !roles, Load: func() (tls.Certificate, *x509.CertPool, error) {
 		return tls.Certificate{Certificate: [][]byte{cert.Raw}, PrivateKey: key}, pool, nil
 	}}
 }
@@ -110,7 +110,7 @@ func TestNodesProveTheirID(t *testing.T) {
 
 func TestANodeChecksItsOwnCertificate(t *testing.T) {
 	a := newAuthority(t)
-	empty := &TLS{Roles: true, Load: func() (tls.Certificate, *x509.CertPool, error) { return tls.Certificate{}, nil, nil }}
+	empty := &TLS{Load: func() (tls.Certificate, *x509.CertPool, error) { return tls.Certificate{}, nil, nil }}
 	for _, c := range []*TLS{a.grant("test/node/2", true), a.grant("test/admin", true), a.grant("other/node/1", true), empty} {
 		_, err := Start(Config{Self: 1, Cluster: "test", Handler: newInbox(), TLS: c})
 		require.ErrorIs(t, err, WrongRole)
@@ -120,7 +120,7 @@ func TestANodeChecksItsOwnCertificate(t *testing.T) {
 func TestAPlainConnectionIsNoAdministrator(t *testing.T) {
 	conn, other := net.Pipe()
 	defer func() { require.NoError(t, errors.Join(conn.Close(), other.Close())) }()
-	require.ErrorIs(t, (&TLS{Roles: true}).RequireAdmin(conn, "test"), WrongRole)
-	require.NoError(t, (&TLS{}).RequireAdmin(conn, "test"))
+	require.ErrorIs(t, (&TLS{}).RequireAdmin(conn, "test"), WrongRole)
+	require.NoError(t, (&TLS{NoRoles: true}).RequireAdmin(conn, "test"))
 	require.NoError(t, (*TLS)(nil).RequireAdmin(conn, "test"))
 }

@@ -74,8 +74,11 @@ type Config struct {
 	// TLS enables mutual TLS. With nil, connections are plaintext, and anyone
 	// who can reach Listen can claim to be a node.
 	TLS *TLS
-	// NodeKinds are the kinds of [Dial] that need the role of a node, if
-	// TLS.Roles is set. Other kinds are open to every role.
+	// Insecure says that the network is trusted. Without it or TLS, Start fails with
+	// ErrOpen if Listen is beyond loopback.
+	Insecure bool
+	// NodeKinds are the kinds of [Dial] that need the role of a node.
+	// Other kinds are open to every role.
 	NodeKinds []string
 	// Handler receives incoming messages and client connections.
 	Handler Handler
@@ -172,6 +175,10 @@ func start(c Config, v versions) (*Transport, error) {
 		if err != nil {
 			t.close()
 			return nil, fmt.Errorf("transport: listening at %s: %w", c.Listen, err)
+		}
+		if err := c.checkListener(l); err != nil {
+			t.close()
+			return nil, errors.Join(fmt.Errorf("transport: %w", err), l.Close())
 		}
 		t.listener = l
 	}

@@ -230,7 +230,7 @@ func (f ownedFolder) Lock() (unlock func() error, err error) {
 // openLock creates or opens the lock file. It creates nothing through a link.
 func (f ownedFolder) openLock() (*os.File, error) {
 	path := filepath.Join(f.path, lockFile)
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o640) // O_EXCL follows no link
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600) // O_EXCL follows no link
 	if err == nil {
 		f.owner.warnOf(f.give(lockFile, file))
 		return file, nil

@@ -31,6 +31,10 @@ type Host interface {
 	// two majorities of its nodes need not intersect.
 	RequireFixedMembers() error
 
+	// RefuseClients sets a function that is asked in each client's handshake. Its error is the
+	// refusal, which is temporary if it matches transport.Busy.
+	RefuseClients(func(kind string) error)
+
 	// Waiting returns why the node has no cluster, or nil. See Host.AwaitCluster.
 	Waiting() error
 

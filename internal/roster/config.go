@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/consent"
 	"github.com/tenet-go/tenet/internal/creation"
 )
 
@@ -20,12 +21,11 @@ type Naming struct {
 	Seeds     []string
 	Founders  []string
 	Advertise string
-	Insecure  bool
 }
 
 // Set reports whether any field is set.
 func (n Naming) Set() bool {
-	return n.Name != "" || len(n.Seeds) > 0 || len(n.Founders) > 0 || n.Advertise != "" || n.Insecure
+	return n.Name != "" || len(n.Seeds) > 0 || len(n.Founders) > 0 || n.Advertise != ""
 }
 
 // Config configures a named node. The other fields are those of host.Config.
@@ -33,6 +33,7 @@ type Config struct {
 	Naming
 	Cluster, Dir, Listen string
 	TLS                  *transport.TLS
+	Insecure             bool
 	Logger               *slog.Logger
 	Folder               disk.Folder
 	Network              transport.Network
@@ -85,9 +86,11 @@ func (c *Config) complete() error {
 	if c.Dir == "" && c.Folder == nil {
 		fail("Dir is not set (flag -dir), expected a data directory")
 	}
-	if !c.Insecure && (c.TLS == nil || !c.TLS.Roles) {
-		fail(`nodes join by themselves, so they need certificates with the role "peer" and TLS.Roles (flag -cert-roles); ` +
-			"to admit whoever can connect, set Naming.Insecure (flag -insecure-join)")
+	// The transport checks a Network other than TCP, once it listens.
+	if isTCP := c.Network == nil || c.Network == transport.TCP; isTCP && c.TLS == nil && !c.Insecure {
+		if err := consent.Check(c.Listen, consent.Certificates); err != nil {
+			wrong = append(wrong, err)
+		}
 	}
 	if len(wrong) > 0 {
 		return fmt.Errorf("configuration of a named node: %w", errors.Join(wrong...))

@@ -81,7 +81,8 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 	// The lobby is no member, so it has an ID of its own. Only a certificate with
 	// the role "peer" is valid for that.
 	listener, err := transport.Start(transport.Config{
-		Self: r.newID(), Cluster: c.Cluster, Listen: c.Listen, Network: c.Network, TLS: c.TLS, Handler: lobby{r, closing}, Logger: quiet,
+		Self: r.newID(), Cluster: c.Cluster, Listen: c.Listen, Network: c.Network, TLS: c.TLS, Insecure: c.Insecure,
+		Handler: lobby{r, closing}, Logger: quiet,
 	})
 	if errors.Is(err, transport.WrongRole) {
 		return Start{}, fmt.Errorf("a named node has %w: its certificate needs the URI tenet://cluster/%s/peer", transport.WrongRole, c.Cluster)

@@ -80,7 +80,7 @@ func withFleet(t *testing.T, test func(*testing.T, *fleet)) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fleet{t: t, net: transporttest.New(1), hosts: map[rune]string{}, disks: map[rune]*disktest.Disk{}, nodes: map[rune]*replicated.Node{}}
 		f.template.SegmentBytes = 1 << 14
-		f.template.Naming = replicated.Naming{Seeds: []string{"all:1"}, Founders: []string{"a", "b", "c"}, Insecure: true}
+		f.template.Naming = replicated.Naming{Seeds: []string{"all:1"}, Founders: []string{"a", "b", "c"}}
 		defer func() { f.stop(string(slices.Collect(maps.Keys(f.nodes)))) }()
 		f.initOnce()
 		test(t, f)

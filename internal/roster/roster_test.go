@@ -124,7 +124,7 @@ func TestAnExpiryIsAnnounced(t *testing.T) {
 		problems := func() string { return strings.Join(f.status('a').Problems(), "; ") }
 		var current atomic.Pointer[transport.TLS]
 		current.Store(issue("tenet/peer", true))
-		f.template.TLS = &transport.TLS{Roles: true, Load: func() (tls.Certificate, *x509.CertPool, error) { return current.Load().Load() }}
+		f.template.TLS = &transport.TLS{Load: func() (tls.Certificate, *x509.CertPool, error) { return current.Load().Load() }}
 		f.template.Naming.Founders = []string{"a"}
 		f.start("a")
 		f.supervise("a")
@@ -144,7 +144,6 @@ func TestAnExpiryIsAnnounced(t *testing.T) {
 
 func TestInvalidConfigurations(t *testing.T) {
 	for want, change := range map[string]func(*replicated.Config){
-		"-insecure-join":  func(c *replicated.Config) { c.Naming.Insecure = false },
 		"-advertise":      func(c *replicated.Config) { c.Listen = "0.0.0.0:1" },
 		"different names": func(c *replicated.Config) { c.Naming.Founders = []string{"a", "a"} },
 		"1 to 253":        func(c *replicated.Config) { c.Naming.Name = strings.Repeat("a", 254) },

@@ -78,7 +78,7 @@ type caller struct {
 type callerKey struct{}
 
 // RequireNode returns an error unless the caller of a handler has the
-// certificate of a node. Without transport.TLS.Roles, it refuses nobody.
+// certificate of a node. Without TLS, or with NoRoles, it refuses nobody.
 func RequireNode(ctx context.Context) error {
 	c, ok := ctx.Value(callerKey{}).(*caller)
 	if !ok {

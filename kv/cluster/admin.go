@@ -142,7 +142,7 @@ func (c *Client) Members(ctx context.Context) (members []Member, err error) {
 	return members, err
 }
 
-// Change calls [Store.Change] on a node that remains a member. With TLS.Roles,
+// Change calls [Store.Change] on a node that remains a member. With TLS,
 // Change, Edit, Split, Merge, Move and Backup need an administrator's certificate.
 func (c *Client) Change(ctx context.Context, members ...Member) error {
 	if len(members) == 0 {

@@ -23,14 +23,17 @@ const (
 	attemptPause = 200 * time.Millisecond
 )
 
+// errClosedEarly means that Close has interrupted deliver. That is usual after a Change.
+var errClosedEarly = errors.New("the node was closed")
+
 // deliver gives the members the causal and eventual writes of this node, which was removed.
 // Its error has the remedy.
-func (s *Store) deliver(ctx context.Context) error {
+func (s *Store) deliver(open context.Context) error {
 	s.isRemoved.Store(true)
 	// Its ring is outdated, so the node must give up nobody's data.
 	s.eventual.SetApprover(private.Key{}, func([]machine.NodeID) bool { return false })
 
-	ctx, cancel := s.rt.WithTimeout(ctx, deliveryTimeout)
+	ctx, cancel := s.rt.WithTimeout(open, deliveryTimeout)
 	defer cancel()
 	for {
 		doubt, err := s.tryToDeliver(ctx)
@@ -42,6 +45,9 @@ func (s *Store) deliver(ctx context.Context) error {
 		}
 		select {
 		case <-sched.Case(s.rt, ctx.Done()):
+			if open.Err() != nil {
+				return errClosedEarly
+			}
 			return fmt.Errorf("restart it while the members run, and it hands them over: %w", err)
 		case <-sched.Wait(s.rt, s.rt.After(attemptPause)):
 		}

@@ -45,9 +45,8 @@ type Member struct {
 // A node that is being removed refuses causal and eventual writes, and then stops
 // with replicated.ErrRemoved. Clients from [Dial] change nodes by themselves.
 // If that node is down or partitioned, the store waits about 7 s for it, and then
-// logs a warning. Writes that exist only on that node are lost, including those
-// that it accepts until it learns of its removal, so keep it stopped. A named
-// node instead hands them over at its next start.
+// logs a warning. Writes that exist only on that node are missing until it runs
+// and reaches the members again. It then hands them over, so start it once more.
 // The wait is about 40 s if eventual keys have no quorum without the removed nodes.
 //
 // Call Change on a node that remains a member. After replicated.ErrUnknown, repeat

@@ -73,7 +73,7 @@ func (f *fleet) zone(host machine.NodeID) string {
 func (f *fleet) namedConfig(host machine.NodeID) Config {
 	c := f.config(host)
 	c.ID, c.Peers, c.Join, c.Listen, c.Zone = 0, nil, false, f.address(host), f.zone(host)
-	c.Naming = replicated.Naming{Name: name(host), Founders: []string{name(1), name(2), name(3)}, Seeds: []string{f.address(1), f.address(2), f.address(3)}, Insecure: true}
+	c.Naming = replicated.Naming{Name: name(host), Founders: []string{name(1), name(2), name(3)}, Seeds: []string{f.address(1), f.address(2), f.address(3)}}
 	return c
 }
 

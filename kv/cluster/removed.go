@@ -39,6 +39,9 @@ func (s *Store) explainRemoval(err error) error {
 	case s.named != nil:
 		return fmt.Errorf("cluster: node %d was %w: restart it on its data directory, "+
 			"and it hands over its writes and joins with a new node ID", s.id, replicated.ErrRemoved)
+	case errors.Is(s.deliveryErr, errClosedEarly):
+		return fmt.Errorf("cluster: node %d was %w: if it was unreachable during its removal, "+
+			"start it once more, so that it hands over its last writes", s.id, replicated.ErrRemoved)
 	case s.deliveryErr == nil:
 		return fmt.Errorf("cluster: node %d was %w, and the members have its writes: "+
 			"to reuse this machine, join with a new node ID and an empty data directory", s.id, replicated.ErrRemoved)

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/authpb"
@@ -36,21 +35,12 @@ func (s *Server) startAuth() {
 	s.access.hasher = auth.NewHasher(cmp.Or(s.config.BcryptCost, 10), max(runtime.GOMAXPROCS(0)/4, 1))
 	pb.RegisterAuthServer(s.grpc, accounts{Server: s})
 	log, enabled := s.config.Node.Logger, false
-	plaintext := s.config.TLS.Cert == "" || slices.ContainsFunc(s.config.Ports, func(p Port) bool {
-		return strings.HasPrefix(p.URL, "http://") && p.Serves != OnlyMetrics
-	})
 	report := func() {
 		was := enabled
 		if enabled = s.rules().Enabled; enabled == was {
 			return
 		}
 		log.Info("authentication changed", "enabled", enabled)
-		if enabled && s.config.Node.TLS == nil {
-			log.Warn("authentication does not protect the peer port: anyone who reaches it has full access; enable peer TLS or firewall the port")
-		}
-		if enabled && plaintext {
-			log.Warn("passwords and tokens are sent in plaintext: enable TLS on all client ports")
-		}
 	}
 	s.background.Go(func() { s.followMetadata(s.running, report) })
 	s.background.Go(func() { s.followMetadata(s.running, s.access.guards.check) })
@@ -91,8 +81,9 @@ func (s accounts) Authenticate(ctx context.Context, r *pb.AuthenticateRequest) (
 	if err := s.catchUp(ctx); err != nil {
 		return nil, err
 	}
-	if auth.LacksSecret(s.meta.Table()) {
-		if err := s.updateMetadata(ctx, auth.ChooseSecret); err != nil {
+	if auth.NeedsSecret(s.meta.Table(), s.origin) {
+		choose := func(t *meta.Table) (meta.Changes, error) { return auth.ChooseSecret(t, s.origin) }
+		if err := s.updateMetadata(ctx, choose); err != nil {
 			return nil, err
 		}
 	}

@@ -24,11 +24,9 @@ const DefaultEndpoint = "127.0.0.1:2379"
 // Config configures one server. Node is required.
 type Config struct {
 	// Node configures the cluster node. Its peer port gives full access to all
-	// keys, so Node.TLS is required if TLS.CA is set.
+	// keys, so Permissions needs Node.TLS, and TLS.CA needs that or Node.Insecure.
+	// Node.Insecure also allows Listen or Listener beyond loopback without TLS.
 	Node replicated.Config
-	// TrustPeerPort lifts that requirement, for a peer port that only trusted
-	// processes can reach. It has no effect if Permissions is set.
-	TrustPeerPort bool
 	// Name, ClientURLs and PeerURLs are what MemberList reports for this server,
 	// on all members. The defaults are "node" with the node ID, the address in
 	// Endpoints, and the address in Node.Peers. With Node.Naming, they are the
@@ -52,7 +50,8 @@ type Config struct {
 	// Listener, if not nil, is used instead of Listen. Once Start succeeds, the
 	// server owns and closes it.
 	Listener net.Listener
-	// Ports are further addresses to listen on.
+	// Ports are further addresses to listen on. A URL with http:// says that its
+	// network is trusted.
 	Ports []Port
 	// HTTP configures the JSON gateway, and which HTTP requests are accepted.
 	HTTP HTTP
@@ -158,8 +157,9 @@ func (c *Config) complete() error {
 		wrong = append(wrong, errors.New("a client CRL and allowed client names need a client CA"))
 	}
 	if c.Node.TLS == nil || c.Node.TLS.CA == "" || c.Node.TLS.Load != nil {
-		if trusted := c.TrustPeerPort && c.Node.TLS == nil && c.Permissions == nil; c.TLS.CA != "" && !trusted {
-			wrong = append(wrong, errors.New("client certificates are required, so the peer port needs TLS files too: it gives access to all keys"))
+		if trusted := c.Node.Insecure && c.Node.TLS == nil && c.Permissions == nil; c.TLS.CA != "" && !trusted {
+			wrong = append(wrong, errors.New("client certificates are required, so the peer port needs TLS files too: it gives access to all keys; "+
+				"without a permissions file, Insecure (flag --insecure) says that its network is trusted"))
 		} else if c.PeerNames.any() || c.PeerCRL != "" {
 			wrong = append(wrong, errors.New("a peer CRL and allowed peer names need TLS files for the peer port"))
 		}
@@ -193,12 +193,6 @@ func (c *Config) complete() error {
 	}
 	if len(wrong) > 0 {
 		return fmt.Errorf("kv server: configuration: %w", errors.Join(wrong...))
-	}
-	if c.TLS.CA != "" && c.Node.TLS == nil {
-		c.Node.Logger.Warn("clients need certificates, but the peer port does not: every process that reaches it has full access; set a peer CA")
-	}
-	if c.HTTP.Debug != nil {
-		c.Node.Logger.Warn("the client ports serve /debug/ without checking users")
 	}
 	if c.Memory != (kv.Limits{}) {
 		c.Memory = kv.Limits{Total: cmp.Or(c.Memory.Total, kv.DefaultLimits.Total), History: cmp.Or(c.Memory.History, kv.DefaultLimits.History)}

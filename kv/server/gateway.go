@@ -68,8 +68,9 @@ func (s *Server) newHTTP() *http.Server {
 		mux.Handle("/v3beta/", gateway)
 	}
 	if debug := s.config.HTTP.Debug; debug != nil {
-		mux.Handle("/debug/", exceptOnMetricsPorts(debug))
+		mux.Handle("/debug/", exceptOnMetricsPorts(s.forAdministrators(debug)))
 	}
+	mux.Handle("POST /tenet/finalize", exceptOnMetricsPorts(s.forAdministrators(http.HandlerFunc(s.serveFinalize))))
 	var clients sync.Map // net.Conn to *httpClient
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
@@ -122,7 +123,7 @@ type HTTP struct {
 	// Hosts, if not empty, lists the host names that plaintext requests may be
 	// addressed to, or "*".
 	Hosts []string
-	// Debug, if not nil, serves the paths below /debug/ to all clients.
+	// Debug, if not nil, serves the paths below /debug/ to administrators.
 	Debug http.Handler
 }
 

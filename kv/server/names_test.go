@@ -28,7 +28,7 @@ func newNamedDisks(t *testing.T) *disks {
 		config := &c.configs[i]
 		config.Listen, config.Node.Naming = config.Endpoints[config.Node.ID], replicated.Naming{
 			Name: fmt.Sprint("kv-", i), Advertise: config.Node.Peers[config.Node.ID],
-			Seeds: []string{"node1:2380"}, Founders: []string{"kv-0", "kv-1", "kv-2"}, Insecure: true,
+			Seeds: []string{"node1:2380"}, Founders: []string{"kv-0", "kv-1", "kv-2"},
 		}
 		config.Endpoints, config.Node.ID, config.Node.Peers = nil, 0, nil
 		starting.Go(func() { assert.NoError(t, c.try(i)) })

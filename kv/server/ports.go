@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/consent"
 	"github.com/tenet-go/tenet/internal/creation"
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
@@ -73,6 +74,12 @@ func (c *Config) listen() (ports []clientPort, err error) {
 	}
 	if c.Listener != nil {
 		ports = append(ports, clientPort{c.Listener, secure, AllProtocols})
+	}
+	if c.Listener != nil && !secure && !c.Node.Insecure {
+		const secureWay = "give the client port a certificate (flags --client-cert and --client-key)"
+		if err := consent.CheckBound(c.Listener.Addr(), secureWay); err != nil {
+			return ports, err
+		}
 	}
 	for _, p := range c.Ports {
 		u, err := url.Parse(p.URL)

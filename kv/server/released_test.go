@@ -59,9 +59,11 @@ func must[T any](value T, err error) T {
 type fixture struct {
 	*testing.T
 	release string
-	network *transporttest.Net
-	config  server.Config
-	out     strings.Builder
+	// newSecrets counts the auth revisions that were for the secret of a restored cluster.
+	newSecrets uint64
+	network    *transporttest.Net
+	config     server.Config
+	out        strings.Builder
 
 	// These are set while the server runs.
 	ctx    context.Context
@@ -150,7 +152,7 @@ func (f *fixture) printContents() {
 	}
 	status := must(f.conn.AuthStatus(root))
 	require.True(f, status.Enabled)
-	f.printf("auth revision %d", status.AuthRevision)
+	f.printf("auth revision %d", status.AuthRevision-f.newSecrets)
 	for _, role := range must(f.conn.RoleList(root)).Roles {
 		for _, p := range must(f.conn.RoleGet(root, role)).Perm {
 			f.printf("role %s: %v from %q to %q", role, p.PermType, p.Key, p.RangeEnd)
@@ -219,6 +221,7 @@ func (f *fixture) openDirectory(name string, phasesInDatabase int) string {
 
 // openBackup leaves out the revisions after the restore, which follow the clock.
 func (f *fixture) openBackup() string {
+	f.newSecrets = 1
 	require.NoError(f, replicated.Restore(f.config.Node, strings.NewReader(f.read("server.backup"))))
 	return regexp.MustCompile(`(created|modified) \d{10,}`).ReplaceAllString(f.transcript(f.printContents), "$1 later")
 }

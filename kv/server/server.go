@@ -38,6 +38,7 @@ import (
 type Server struct {
 	config  Config
 	cluster uint64 // see clusterID
+	origin  string // replicated.Status.Origin
 	node    *replicated.Node
 	service *client.Service
 	meta    *meta.Replica
@@ -141,6 +142,7 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	s.store = client.New(s.service.At(s.node))
 	identity, _ := s.node.Status() // these fields are always set
 	s.config.Node.ID, s.cluster = identity.ID, deriveClusterID(identity, legacy)
+	s.origin = identity.Origin
 	s.running, s.stop = context.WithCancelCause(context.Background())
 	s.budget = newBudget(c.ClientMemory, c.Node.Logger)
 	s.grpc = grpc.NewServer(append(c.options(), s.budget.codec(), grpc.Creds(greeted{insecure.NewCredentials()}),

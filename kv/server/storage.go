@@ -53,6 +53,7 @@ const storeDir = "kv"
 // onDisk is the replicated application with its state in Pebble.
 type onDisk struct {
 	withMetadata
+	gate
 	db      *pebblestore.DB
 	close   func() error
 	logger  *slog.Logger
@@ -79,7 +80,7 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 	c := &s.config
 	if !c.onDisk() {
 		s.service = client.NewService()
-		s.node, err = replicated.Start(ctx, withMetadata{s.service, s.meta}, c.Node)
+		s.node, err = replicated.Start(ctx, inMemory{withMetadata{s.service, s.meta}, gate{server: s, isInMemory: true}}, c.Node)
 		return err
 	}
 	c.Node.SnapshotBytes = cmp.Or(c.Node.SnapshotBytes, checkpointBytes)
@@ -137,7 +138,7 @@ func (s *Server) useStore(db *pebblestore.DB, state *kv.State) error {
 	}
 	s.meta.Set(table)
 	s.service = client.NewServiceOf(state)
-	s.disk = &onDisk{withMetadata{s.service, s.meta}, db, sync.OnceValue(db.Close), s.config.Node.Logger, newCommitHistogram()}
+	s.disk = &onDisk{withMetadata{s.service, s.meta}, gate{server: s}, db, sync.OnceValue(db.Close), s.config.Node.Logger, newCommitHistogram()}
 	s.disk.followRules()
 	return nil
 }

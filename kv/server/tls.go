@@ -283,8 +283,8 @@ func (k *keyring) forPeers() *replicated.TLS {
 }
 
 // copySettings copies the exported fields, including those that the pinned
-// version of the root module lacks. Dropping one, such as Roles, would switch a
-// check off.
+// version of the root module lacks. Dropping one, such as NoRoles, would
+// change what the port accepts.
 func copySettings(from *replicated.TLS) *replicated.TLS {
 	to := &replicated.TLS{}
 	for field, value := range reflect.ValueOf(from).Elem().Fields() {

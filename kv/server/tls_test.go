@@ -57,7 +57,7 @@ type secured struct {
 func secure(t *testing.T, permissions string) *secured {
 	s := &secured{users: issue(t, "users", nil), peers: issue(t, "peers", nil)}
 	node := issue(t, "node", s.peers)
-	s.Node.TLS, s.TLS = &replicated.TLS{Cert: node.cert, Key: node.key, CA: s.peers.cert}, TLS{node.cert, node.key, s.users.cert}
+	s.Node.TLS, s.TLS = &replicated.TLS{Cert: node.cert, Key: node.key, CA: s.peers.cert, NoRoles: true}, TLS{node.cert, node.key, s.users.cert}
 	s.Permissions = must(ParsePermissions(permissions))
 	return s
 }
@@ -140,7 +140,7 @@ func (s *secured) dialPeers(c *three, as *certificate, above ...*certificate) er
 		chain.Certificate = append(chain.Certificate, authority.Leaf.Raw)
 	}
 	load := func() (tls.Certificate, *x509.CertPool, error) { return chain, s.showing(as).RootCAs, nil }
-	config := replicated.ClientConfig{Network: c.net.Host("client"), TLS: &replicated.TLS{Load: load}}
+	config := replicated.ClientConfig{Network: c.net.Host("client"), TLS: &replicated.TLS{Load: load, NoRoles: true}}
 	conn, err := replicated.Dial(within(c.t, time.Second), []string{"node1:2380"}, config)
 	if err != nil {
 		return err
@@ -149,14 +149,14 @@ func (s *secured) dialPeers(c *three, as *certificate, above ...*certificate) er
 }
 
 // With client certificates, the server makes its own TLS for the peer port.
-func TestThePeerPortKeepsItsRoles(t *testing.T) {
+func TestThePeerPortKeepsItsSettings(t *testing.T) {
 	s := secure(t, `ann read a`)
-	s.Node.TLS.Roles, s.Node.TLS.NodeName = true, "node1"
+	s.Node.TLS.NoRoles, s.Node.TLS.AllowPlaintext = true, true
 	peers := (&keyring{clients: s.TLS, peers: s.Node.TLS}).forPeers()
 	require.NotNil(t, peers.Load)
 	require.Nil(t, s.Node.TLS.Load)
-	require.True(t, peers.Roles)
-	require.Equal(t, "node1", peers.NodeName)
+	require.True(t, peers.NoRoles)
+	require.True(t, peers.AllowPlaintext)
 }
 
 func TestOneCAForPeersAndClients(t *testing.T) {
@@ -225,7 +225,7 @@ func TestRevokedCertificates(t *testing.T) {
 func TestPeersDialWithASeparateCertificate(t *testing.T) {
 	s := secure(t, `ann read a`)
 	server, client := issue(t, "node", s.peers, x509.ExtKeyUsageServerAuth), issue(t, "node", s.peers, x509.ExtKeyUsageClientAuth)
-	s.Node.TLS = &replicated.TLS{Cert: server.cert, Key: server.key, CA: s.peers.cert, ClientCert: client.cert, ClientKey: client.key}
+	s.Node.TLS = &replicated.TLS{Cert: server.cert, Key: server.key, CA: s.peers.cert, ClientCert: client.cert, ClientKey: client.key, NoRoles: true}
 	simulate(t, s.Config, func(t *testing.T, c *three) {
 		require.NoError(t, c.follower.catchUp(t.Context()))
 		require.Error(t, s.dialPeers(c, server))

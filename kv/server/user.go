@@ -71,6 +71,9 @@ func (s *Server) rules() *rules {
 		if r = (&rules{State: state, generation: t.AuthGeneration()}); err != nil {
 			r.State, r.corrupt = &auth.State{Enabled: true}, status.Error(codes.DataLoss, err.Error())
 		}
+		if auth.NeedsSecret(t, s.origin) {
+			r.ForgetSecret()
+		}
 		s.access.rules.Store(r)
 	}
 	return r

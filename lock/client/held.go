@@ -19,6 +19,8 @@ type Held struct {
 	ctx      heldContext
 	released atomic.Bool
 	ran      atomic.Bool // Run was called
+	// work is that of Run, or noWork if Unlock was called first.
+	work atomic.Pointer[workContext]
 }
 
 // newHeld returns the lock granted to a request made with ctx, or an error if
@@ -103,7 +105,20 @@ func (h *Held) Remaining() time.Duration {
 //
 // Unlock keeps trying for up to 2 s after ctx is done, so it can be deferred
 // with a context that is canceled at shutdown.
+//
+// While the function of [Held.Run] is running, Unlock cancels it, and waits for Run to
+// release the lock. If ctx ends first, or after 10 s, Unlock fails, and the lock stays held
+// until that function returns. So the function itself should return, and not call Unlock.
 func (h *Held) Unlock(ctx context.Context) error {
+	h.work.CompareAndSwap(nil, noWork)
+	if w := h.work.Load(); w != noWork && !w.returned.Load() {
+		return w.stop(ctx)
+	}
+	return h.release(ctx)
+}
+
+// release is Unlock without regard to Run.
+func (h *Held) release(ctx context.Context) error {
 	if err := h.unlock(ctx); err != nil {
 		return fmt.Errorf("lock: unlock: %w", err)
 	}

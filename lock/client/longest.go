@@ -42,6 +42,11 @@ func (s *Service) RenumberDelay(_ private.Key, origin string) time.Duration {
 	if renumbered := s.origin.Load(); renumbered != nil && *renumbered == origin {
 		return 0
 	}
+	return s.InitDelay(private.Key{})
+}
+
+// InitDelay is for package replicated. It returns how long the locks of an earlier cluster may last.
+func (s *Service) InitDelay(private.Key) time.Duration {
 	return cmp.Or(s.delay, time.Duration(s.longestTicks())*lock.Tick)
 }
 

@@ -1,13 +1,16 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
@@ -27,7 +30,7 @@ import (
 // from Unlock concerns only the release, and is no reason to repeat the work.
 //
 // Run can be called once for each Held. work must not wait for Close. To end the
-// work early, cancel ctx: [Held.Unlock] would release the lock while work still runs.
+// work early, cancel ctx, or call [Held.Unlock].
 func (h *Held) Run(ctx context.Context, work func(ctx context.Context) error) (err error) {
 	if !h.ran.CompareAndSwap(false, true) {
 		return errors.New("lock: Run was called twice for one Held: acquire the lock again")
@@ -35,7 +38,10 @@ func (h *Held) Run(ctx context.Context, work func(ctx context.Context) error) (e
 	s := h.session
 	inner, cancel := context.WithCancelCause(lock.WithToken(ctx, h.Token()))
 	defer cancel(nil)
-	w := &workContext{Context: inner, cancel: cancel, held: h}
+	w := &workContext{Context: inner, cancel: cancel, held: h, ended: make(chan struct{})}
+	if !h.work.CompareAndSwap(nil, w) {
+		cancel(cmp.Or(context.Cause(h.ctx), ErrReleased)) // Unlock may not have ended that context yet
+	}
 
 	// The work ends after its release. Otherwise Close would end the session first, and
 	// the release would fail.
@@ -46,8 +52,10 @@ func (h *Held) Run(ctx context.Context, work func(ctx context.Context) error) (e
 	defer func() {
 		w.returned.Store(true)
 		// With this context, Close also limits a release that gets no response.
-		if failure := h.Unlock(inner); failure != nil {
-			err = errors.Join(err, failure)
+		w.releaseErr = h.release(inner)
+		close(w.ended)
+		if w.releaseErr != nil {
+			err = errors.Join(err, w.releaseErr)
 		}
 	}()
 	if w.Err() != nil {
@@ -64,6 +72,29 @@ type workContext struct {
 	held   *Held
 	// returned means that the function has ended, and only the release is left.
 	returned atomic.Bool
+	// ended is closed after the release, whose result is releaseErr.
+	ended      chan struct{}
+	releaseErr error
+}
+
+// noWork keeps Run from starting a function after Unlock.
+var noWork = new(workContext)
+
+// stopTimeout limits the wait of Unlock, which the function itself may have called.
+const stopTimeout = 10 * time.Second
+
+// stop is Held.Unlock while the function runs.
+func (w *workContext) stop(ctx context.Context) error {
+	w.cancel(ErrReleased)
+	rt := w.held.session.rt
+	ctx, cancel := rt.WithTimeout(ctx, stopTimeout)
+	defer cancel()
+	select {
+	case <-sched.Case(rt, w.ended):
+		return w.releaseErr
+	case <-sched.Wait(rt, ctx.Done()):
+		return fmt.Errorf("lock: unlock: the lock stays held until the function of Run returns: %w", outcome.Unknown(ctx.Err()))
+	}
 }
 
 // Err implements context.Context.

@@ -49,6 +49,28 @@ func acquiredAt(t *testing.T, l *Locks, name string) <-chan time.Time {
 	return acquired
 }
 
+func TestUnlockWaitsForTheWork(t *testing.T) {
+	eachClient(t, func(t *testing.T, l, rival *Locks) {
+		// The second work outlasts the wait.
+		for _, cleanup := range []time.Duration{stopTimeout / 2, 2 * stopTimeout} {
+			held := must(t, l, "job")
+			acquired := acquiredAt(t, rival, "job")
+			ran := waits(func() error { return held.Run(t.Context(), cleansUpFor(cleanup)) })
+
+			returns := time.Now().Add(cleanup)
+			if err := held.Unlock(t.Context()); cleanup < stopTimeout {
+				require.NoError(t, err)
+			} else {
+				require.ErrorContains(t, err, "the lock stays held")
+			}
+			require.ErrorIs(t, <-ran, ErrReleased)
+			require.False(t, (<-acquired).Before(returns))
+			require.ErrorIs(t, held.Unlock(t.Context()), ErrReleased)
+		}
+		require.NoError(t, errors.Join(l.Close(t.Context()), rival.Close(t.Context())))
+	})
+}
+
 func TestCloseWaitsForTheWork(t *testing.T) {
 	eachClient(t, func(t *testing.T, l, rival *Locks) {
 		const cleanup = 3 * defaultTTL // so the session must be renewed meanwhile

@@ -2,7 +2,7 @@
 // stores a value of any type on several hosts, and any node can read and update
 // the value without a leader.
 //
-//	h, err := host.Open(host.Config{ID: 1, Cluster: "example", Dir: "data/1", Listen: ":7001", Peers: peers})
+//	h, err := host.Open(host.Config{ID: 1, Cluster: "example", Dir: "data/1", Listen: ":7001", Peers: peers, TLS: tls})
 //	nodes, err := quorum.Majority(1, 2, 3)
 //	r, err := group.Open[int](h, group.Config{Group: 1, Nodes: nodes})
 //	err = r.Join(ctx) // once on each node, when the cluster is created

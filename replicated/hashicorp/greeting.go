@@ -162,7 +162,8 @@ func (r *Raft) isRemoved(name raft.ServerID) bool {
 func (r *Raft) wait() error {
 	c := r.config.Node
 	t, err := transport.Start(transport.Config{
-		Self: c.ID, Cluster: r.cluster(), Listen: cmp.Or(c.Listen, c.Peers[c.ID]), Network: c.Network, TLS: c.TLS, Logger: c.Logger, Handler: waiting{r},
+		Self: c.ID, Cluster: r.cluster(), Listen: cmp.Or(c.Listen, c.Peers[c.ID]), Network: c.Network, TLS: c.TLS, Insecure: c.Insecure,
+		Logger: c.Logger, Handler: waiting{r},
 	})
 	if err == nil {
 		r.release = t.Close

@@ -168,7 +168,7 @@ func TestADetachedCopyOfANamedNode(t *testing.T) {
 			n, err := replicated.Start(soon(t), app, replicated.Config{
 				Cluster: cluster, Folder: d.Folder(), Network: network.Host(name), Logger: slog.New(slog.DiscardHandler), SegmentBytes: 1 << 18,
 				Naming: replicated.Naming{
-					Name: name, Advertise: name + ":7000", Seeds: []string{"p0:7000", "s0:7000"}, Founders: founders, Insecure: true,
+					Name: name, Advertise: name + ":7000", Seeds: []string{"p0:7000", "s0:7000"}, Founders: founders,
 				},
 			})
 			require.NoError(t, err)

@@ -45,15 +45,13 @@ func TestWhatANodeReportsAboutItsFiles(t *testing.T) {
 	clientOnly := ca.Issue(t, only(x509.ExtKeyUsageClientAuth))
 	early := ca.Issue(t, func(c *x509.Certificate) { c.NotBefore = time.Now().Add(day) })
 	roleless := ca.Issue(t, func(c *x509.Certificate) { c.URIs = nil })
-	named := ca.Issue(t, func(c *x509.Certificate) { c.DNSNames = []string{"node"} })
 
 	for name, c := range map[string]struct {
 		shown, trusted certificates
 		// client is the certificate for dialing, if that is another one.
-		client   *testca.Certificate
-		nodeName string
-		alone    bool
-		want     string
+		client *testca.Certificate
+		alone  bool
+		want   string
 		// first is the first to end, if that is not ca.
 		first *testca.Certificate
 	}{
@@ -65,8 +63,6 @@ func TestWhatANodeReportsAboutItsFiles(t *testing.T) {
 		"one for each usage": {shown: certificates{serverOnly}, client: clientOnly, want: healthy},
 		"no role":            {shown: certificates{roleless}, want: "expected the URI tenet://cluster/tenet/node/1"},
 		"no role to dial":    {shown: certificates{serverOnly}, client: roleless, want: "has no role"},
-		"the node name":      {shown: certificates{named}, nodeName: "node", want: healthy},
-		"another node name":  {shown: certificates{named}, nodeName: "other", want: `issue it for "other"`},
 
 		"an intermediate":            {shown: certificates{middle.Issue(t), middle}, want: healthy, first: middle},
 		"an intermediate that ends":  {shown: certificates{oldMiddle.Issue(t), oldMiddle}, want: `"CN=old middle".* expires`, first: oldMiddle},
@@ -84,7 +80,6 @@ func TestWhatANodeReportsAboutItsFiles(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			files := testca.Files(t.TempDir())
-			files.NodeName = c.nodeName
 			testca.Install(t, files, c.shown...)
 			if c.trusted == nil {
 				c.trusted = certificates{ca}

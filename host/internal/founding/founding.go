@@ -14,6 +14,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/internal/identity"
@@ -146,6 +147,10 @@ func (s Start) firstStart(id identity.Identity) (identity.Identity, error) {
 // the identity is stored.
 func (s Start) validate(id identity.Identity) error {
 	err := s.Node.CheckPeers()
+	// A node that joins must have the name of its cluster, whatever that is.
+	if !utf8.ValidString(s.Node.Cluster) && !s.Node.Join {
+		err = errors.Join(err, fmt.Errorf("the cluster name is %q, expected valid UTF-8", s.Node.Cluster))
+	}
 	if s.Check != nil && !s.Node.Join {
 		err = errors.Join(err, s.Check(id))
 	}

@@ -138,7 +138,9 @@ func parse(text []byte) (Identity, error) {
 
 // CheckOwner returns an error unless the identity is that of this node and cluster.
 func (id Identity) CheckOwner(node machine.NodeID, cluster string) error {
-	if id.Cluster == cluster && id.Node == node {
+	// Release 7 accepted a name that is not UTF-8, and JSON has replaced each wrong byte in it.
+	asStored := string([]rune(cluster))
+	if id.Cluster == asStored && id.Node == node {
 		return nil
 	}
 	return fmt.Errorf("host: %w: it belongs to node %d of cluster %q, expected node %d of %q",

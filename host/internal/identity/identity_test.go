@@ -36,3 +36,12 @@ func TestDirectoryIDsDistinguishClustersOfOneName(t *testing.T) {
 	require.ErrorIs(t, CheckSameCluster(id, id, table{3: "c"}, table{3: "x"}), ErrMismatch)
 	require.ErrorContains(t, CheckSameCluster(id, Identity{Cluster: "c", Origin: "backup"}, nil, nil), "the origin")
 }
+
+func TestANameThatIsNotUTF8OwnsItsDirectory(t *testing.T) {
+	dir := disktest.New(1).Folder()
+	require.NoError(t, Write(dir, Identity{Cluster: "z\xfc\xfcrich", Node: 1, Nodes: []machine.NodeID{1}}))
+	id, err := Read(dir)
+	require.NoError(t, err)
+	require.NoError(t, id.CheckOwner(1, "z\xfc\xfcrich"))
+	require.ErrorIs(t, id.CheckOwner(1, "zürich"), ErrMismatch)
+}

@@ -24,7 +24,7 @@ func (t *trial) nameNode(e *service.Process, n *node) {
 	e.Config.Peers = replicated.Peers{n.number: n.address}
 	e.Config.Join = false
 
-	naming := replicated.Naming{Name: n.name, Advertise: n.address, Insecure: true}
+	naming := replicated.Naming{Name: n.name, Advertise: n.address}
 	for _, founder := range t.nodes[:t.run.Int("nodes")] {
 		naming.Founders = append(naming.Founders, founder.name)
 	}

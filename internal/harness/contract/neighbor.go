@@ -71,7 +71,7 @@ func (t *trial) moveToNames() {
 	defer t.undisturbed()()
 	t.adjust = func(e *service.Process) {
 		peers := e.Config.Peers
-		naming := replicated.Naming{Name: fmt.Sprint("pod", e.Config.ID), Advertise: peers[e.Config.ID], Insecure: true}
+		naming := replicated.Naming{Name: fmt.Sprint("pod", e.Config.ID), Advertise: peers[e.Config.ID]}
 		for _, id := range peers.IDs() {
 			naming.Founders = append(naming.Founders, fmt.Sprint("pod", id))
 			naming.Seeds = append(naming.Seeds, peers[id])

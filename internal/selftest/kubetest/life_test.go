@@ -70,7 +70,7 @@ func (c life) found() {
 // create does what "tenet node init" does with the administrator's certificate.
 func (c life) create() {
 	admin := filepath.Join(c.secrets, c.Metadata.Name+"-admin")
-	tls := &transport.TLS{Cert: filepath.Join(admin, "tls.crt"), Key: filepath.Join(admin, "tls.key"), CA: filepath.Join(admin, "ca.crt"), Roles: true}
+	tls := &transport.TLS{Cert: filepath.Join(admin, "tls.crt"), Key: filepath.Join(admin, "tls.key"), CA: filepath.Join(admin, "ca.crt")}
 	ctx, cancel := context.WithTimeout(c.t.Context(), time.Minute)
 	defer cancel()
 	created, err := replicated.Init(ctx, c.address(c.pods[0], "peer"), replicated.ClientConfig{Cluster: c.Metadata.Name, TLS: tls})

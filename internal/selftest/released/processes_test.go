@@ -197,7 +197,10 @@ func (c *processes) dial() {
 func (c *processes) start(id machine.NodeID, p program) {
 	args := slices.Concat(c.args(id), c.tlsFlags(), []string{"--dir", c.dataDir(id)})
 	if c.named {
-		args = append(args, "--name", fmt.Sprint("node-", id), "--founders", "node-1,node-2,node-3", "--insecure-join")
+		args = append(args, "--name", fmt.Sprint("node-", id), "--founders", "node-1,node-2,node-3")
+		if p.version == lastRelease.name && c.tls == nil {
+			args = append(args, "--insecure-join") // it needs that on loopback too
+		}
 		args = append(args, "--advertise", c.peers[id], "--seeds", strings.Join(c.addresses(), ","))
 	} else {
 		args = append(args, "--id", fmt.Sprint(id), "--peers", c.peers.String())

@@ -39,7 +39,6 @@ func (e *env) namedConfig(slot machine.NodeID) replicated.Config {
 		Advertise: peers[slot],
 		Seeds:     []string{peers[1], peers[2], peers[3]},
 		Founders:  []string{"node1", "node2", "node3"},
-		Insecure:  true,
 	}
 	return c
 }

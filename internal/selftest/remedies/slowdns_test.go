@@ -97,7 +97,7 @@ func slowSeeds(t *testing.T) {
 	founders := []string{"a", "b"}
 	var configs []replicated.Config
 	for i, name := range founders {
-		naming := replicated.Naming{Name: name, Founders: founders, Seeds: seeds, Insecure: true}
+		naming := replicated.Naming{Name: name, Founders: founders, Seeds: seeds}
 		configs = append(configs, replicated.Config{Listen: addresses[i], Naming: naming})
 	}
 	startAll(t, configs...)

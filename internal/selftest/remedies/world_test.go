@@ -161,7 +161,6 @@ func (w *world) startConfig(id nodeID) replicated.Config {
 	c.ID, c.Peers, c.Join = 0, nil, false
 	c.Listen = w.address(id)
 	c.Naming.Name = cmp.Or(c.Naming.Name, fmt.Sprint("n", id))
-	c.Naming.Insecure = true
 	if c.Naming.Seeds == nil {
 		c.Naming.Seeds = []string{everyNode + ":1"}
 	}

@@ -74,7 +74,7 @@ func sign(t testing.TB, template *x509.Certificate, key ed25519.PrivateKey, issu
 
 // Files returns the settings for the TLS files in a directory, with roles.
 func Files(dir string) *transport.TLS {
-	return &transport.TLS{Cert: filepath.Join(dir, "cert"), Key: filepath.Join(dir, "key"), CA: filepath.Join(dir, "ca"), Roles: true}
+	return &transport.TLS{Cert: filepath.Join(dir, "cert"), Key: filepath.Join(dir, "key"), CA: filepath.Join(dir, "ca")}
 }
 
 // Install writes a certificate with its intermediates, and its key.

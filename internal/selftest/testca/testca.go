@@ -45,6 +45,6 @@ func New(t testing.TB) func(role string, roles bool) *transport.TLS {
 			template.URIs = []*url.URL{{Scheme: "tenet", Host: "cluster", Path: "/" + role}}
 		}
 		own := tls.Certificate{Certificate: [][]byte{sign(template, ca).Raw}, PrivateKey: key}
-		return &transport.TLS{Roles: roles, Load: func() (tls.Certificate, *x509.CertPool, error) { return own, pool, nil }}
+		return &transport.TLS{NoRoles: !roles, Load: func() (tls.Certificate, *x509.CertPool, error) { return own, pool, nil }}
 	}
 }

@@ -17,6 +17,9 @@ var goneNames = []string{
 	"host.ErrDiverged",
 	// It is the default.
 	"Config.StrictReplay",
+	// Roles are the default, and need no second check.
+	"TLS.Roles",
+	"TLS.NodeName",
 	// These were aliases of internal functions, which only Tenet's checks call.
 	"rafttest.Abstraction",
 	"twopctest.Abstraction",

@@ -2,7 +2,7 @@
 // Every node serves reads and writes, even while partitioned, and makes a write
 // visible only after the writes it depends on.
 //
-//	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers})
+//	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers, TLS: tls})
 //	store, err := group.Start(h, group.Config{})
 //
 //	ctx = kv.WithSession(ctx, session)

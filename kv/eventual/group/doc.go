@@ -1,7 +1,7 @@
 // Package group runs a leaderless, eventually consistent key-value store in the
 // style of Dynamo, for applications.
 //
-//	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers})
+//	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers, TLS: tls})
 //	store, err := group.Start(h, group.Config{})
 //	cart, err := store.Read(ctx, "carts/ann")
 //	err = store.Write(ctx, kv.Write{Key: "carts/ann", Value: "milk", Context: cart.Context})

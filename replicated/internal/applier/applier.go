@@ -232,10 +232,16 @@ func (a *Applier) Restore(in io.Reader, index uint64, finish func(applied uint64
 
 // Snapshot returns the current state, which can be written while the application
 // continues. After an error the node must stop, and writing the snapshot fails.
-func (a *Applier) Snapshot() (*rsm.Snapshot, error) {
+func (a *Applier) Snapshot() (*rsm.Snapshot, error) { return a.SnapshotWith(func(bool) {}) }
+
+// SnapshotWith is Snapshot, and calls a function before and after the application's method.
+// No other snapshot is taken in between.
+func (a *Applier) SnapshotWith(around func(begins bool)) (*rsm.Snapshot, error) {
 	a.lockResumed()
 	defer a.lock.Unlock()
 	err := a.commit()
+	around(true)
+	defer around(false)
 	a.Report(tap.Snapshotting{Replica: a.Replica})
 	return a.Replica.Snapshot(), err
 }

@@ -100,6 +100,15 @@ func Command(entry string) (c rsm.Command, ok bool) {
 	return c, ok
 }
 
+// Time returns that of an entry with commands, in milliseconds, or 0 for any other.
+func Time(entry string) uint64 {
+	if run, _, ok := shared.Decode(entry); ok {
+		return run.Now
+	}
+	c, _ := Command(entry)
+	return c.Now
+}
+
 // WithTime returns a decoded entry with another time. ok is false unless it has one.
 func WithTime(e rsm.Entry, now uint64) (entry string, ok bool) {
 	switch e := e.(type) {

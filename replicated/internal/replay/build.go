@@ -57,21 +57,39 @@ func (f *file) loadBuild(frame []byte) bool {
 	return true
 }
 
+// noBuild equals no Build. Its frame withdraws an earlier one.
+const noBuild Build = buildBit
+
 // buildFrame returns the frame of this build if it is due, for the whole file or for its
 // end. mu is held.
 func (j *Journal) buildFrame(whole bool) []byte {
-	own := j.config.Build
-	hasOlderCommands := j.record.last() < j.doubtedUntil
-	if own == 0 || hasOlderCommands || j.isBuildWritten && !whole {
+	hasOlderCommands := j.build != noBuild && j.record.last() < j.doubtedUntil
+	if j.build == 0 || hasOlderCommands || j.isBuildWritten && !whole {
 		return nil
 	}
 	j.isBuildWritten = true
-	return j.file.stampOf(uint64(own))
+	return j.file.stampOf(uint64(j.build))
 }
 
-// doubts reports whether another build may have executed the command at an index on this
-// node, and have lost the record of that.
-func (j *Journal) doubts(index uint64) bool { return index <= j.doubtedUntil }
+// withdrawBuild keeps a doubt alive for the next start.
+func (j *Journal) withdrawBuild() {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.build, j.isBuildWritten = noBuild, false
+	signal(j.added)
+}
+
+// doubts reports whether another build may have executed a command of which this node has no
+// record. proposedAt is the command's time, in milliseconds.
+func (j *Journal) doubts(index, proposedAt uint64) bool {
+	// A build has passed such a command before, and could not decode it either.
+	if index <= j.recordedAtStart {
+		return false
+	}
+	// A node that lags gets commands of the earlier build after its start. Only their
+	// time shows that.
+	return index <= j.doubtedUntil || proposedAt < j.newBuildSince
+}
 
 // followsAnotherBuild reports whether another build may have run on this log before the start.
 func (j *Journal) followsAnotherBuild() bool { return j.doubtedUntil > 0 }

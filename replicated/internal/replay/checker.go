@@ -177,7 +177,7 @@ func (c *Checker) copyOnce(entries []rsm.Logged) {
 // node without evidence. Those have no hash.
 func (c *Checker) fillGaps(entries []rsm.Logged) {
 	journal := c.config.Journal
-	if !journal.doubts(entries[0].Index) {
+	if entries[0].Index > journal.doubtedUntil {
 		return
 	}
 	recorded := journal.Last()
@@ -228,7 +228,7 @@ func (c *Checker) Check(results applier.Results) error {
 		var err error
 		// The hash is 0 unless the application was called.
 		if hash != 0 && r.hasSkipped() {
-			err = c.checkUndecodable(r, r.complaint.Reason, results.Requests[i] != 0)
+			err = c.checkUndecodable(r, e.Data, r.complaint.Reason, results.Requests[i] != 0)
 		} else {
 			first := c.config.Journal.add(e.Index, r.Loose)
 			err = c.compare(r, first)
@@ -315,7 +315,7 @@ func (c *Checker) note(d Difference) (_ Report, isNews bool) {
 
 // checkUndecodable applies the rule of the package comment. proposed means that this
 // process has proposed the command.
-func (c *Checker) checkUndecodable(r result, reason string, proposed bool) error {
+func (c *Checker) checkUndecodable(r result, entry, reason string, proposed bool) error {
 	cmd := command{index: r.index, hash: r.Exact, isShared: r.run != nil}
 	found := cmd.compareWith(c.config.Journal.get(cmd.index))
 	if found == executed && c.isOverruled(r) {
@@ -349,7 +349,8 @@ func (c *Checker) checkUndecodable(r result, reason string, proposed bool) error
 		// The operator's decision holds for the next start too, and for the peers.
 		c.config.Journal.add(cmd.index, r.Loose)
 		c.countSkipped(cmd, reason)
-	case c.config.Journal.doubts(cmd.index):
+	case c.config.Journal.doubts(cmd.index, proposal.Time(entry)):
+		c.config.Journal.withdrawBuild()
 		return &Refusal{Index: cmd.index, Reason: reason, IsDoubt: true, command: cmd}
 	default:
 		// A guess must not become the evidence of the next start, or of a peer.

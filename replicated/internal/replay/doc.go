@@ -14,7 +14,7 @@
 //  4. The records of the other voters.
 //
 // If one of them shows an execution, the node refuses to continue. If none has a result, it
-// also refuses a command that was in its log when another build ran, until the operator
+// also refuses a command from the time when another build ran, until the operator
 // accepts the loss. It skips any other command, and reports that. Otherwise one bad command
 // that is in flight when the leader crashes would stop a healthy cluster.
 //

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 )
 
 // JournalConfig configures a Journal.
@@ -44,6 +45,10 @@ type Journal struct {
 	acceptedUntil uint64
 	// doubtedUntil is the last index that another build may have applied, or 0.
 	doubtedUntil uint64
+	// newBuildSince is the time of the start in milliseconds, or 0 if the build is not new.
+	newBuildSince uint64
+	// recordedAtStart is where the record ended then.
+	recordedAtStart uint64
 
 	mu     sync.Mutex
 	record record
@@ -54,7 +59,8 @@ type Journal struct {
 	outdated bool
 	// frozen means that the record no longer changes: see Contradict.
 	frozen bool
-	// isBuildWritten means that the file names this build.
+	// isBuildWritten means that the file names build.
+	build          Build
 	isBuildWritten bool
 
 	// writing is held during an append, but not while a sync is in progress. It guards
@@ -97,7 +103,10 @@ func OpenJournal(rt *sched.Scheduler, c JournalConfig) (*Journal, error) {
 	j.isBuildWritten = c.Build != 0 && c.Build == j.file.build
 	if !j.isBuildWritten {
 		j.doubtedUntil = c.LogEnd
+		j.newBuildSince = session.Now(rt)
 	}
+	j.build = c.Build
+	j.recordedAtStart = j.record.last()
 	consents, err := takeConsent(c.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("replicated: group %d: %w", c.GroupID, err)

@@ -51,6 +51,8 @@ type Config struct {
 	Handle func(connected context.Context, c *Conn, request any)
 	// Heartbeats is heartbeat.Sender.Run.
 	Heartbeats func(connected context.Context, conn *frame.Conn, paused *atomic.Bool, queries *heartbeat.Queries)
+	// Refuses returns an error if clients are no longer served. It may be nil.
+	Refuses func() error
 	// LongPoll is nil unless the application has long polls.
 	LongPoll longpoll.Handler
 }
@@ -151,6 +153,10 @@ func (s *Server) readRequests(connected context.Context, c *Conn) error {
 			return err
 		}
 		if err != nil {
+			return nil
+		}
+		// The client gets the reason when it connects again.
+		if refuses := s.config.Refuses; refuses != nil && refuses() != nil {
 			return nil
 		}
 		m, err := message.Decode(b)

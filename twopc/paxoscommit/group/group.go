@@ -2,7 +2,7 @@
 // applications. It uses Paxos Commit, so a transaction can finish even if its
 // coordinator fails.
 //
-//	h, err := host.Open(host.Config{ID: 1, Cluster: "bank", Dir: "data", Listen: ":7001", Peers: peers})
+//	h, err := host.Open(host.Config{ID: 1, Cluster: "bank", Dir: "data", Listen: ":7001", Peers: peers, TLS: tls})
 //	node, err := group.Start(h, group.Config{Manager: accounts})
 //	txn, err := node.Begin(ctx)
 //	_, err = txn.Enlist(ctx, 2, "alice -10") // calls the Manager of node 2

@@ -160,7 +160,7 @@ func (f *fleet) config(p *sim.Process, pod *pod) replicated.Config {
 		return c
 	}
 	c.ReplaceDead = f.w.Duration("replace-dead")
-	c.Naming = replicated.Naming{Name: pod.name, Advertise: p.Machine.Address, Seeds: []string{f.seed}, Founders: f.founders, Insecure: true}
+	c.Naming = replicated.Naming{Name: pod.name, Advertise: p.Machine.Address, Seeds: []string{f.seed}, Founders: f.founders}
 	return c
 }
 

@@ -320,7 +320,7 @@ func (e *etcdFlags) completeClients() error {
 		grpc.MaxConcurrentStreams(e.streams), grpc.KeepaliveParams(e.keepalive),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: e.minPing, PermitWithoutStream: true}),
 	}
-	if e.pprof || e.logLevel == "debug" {
+	if e.pprof {
 		c.HTTP.Debug = profiles()
 	}
 	if len(e.listenClient) == 0 {

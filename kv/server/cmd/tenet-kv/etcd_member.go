@@ -45,14 +45,9 @@ func (e *etcdFlags) completePeers() error {
 	if c.Node.Listen = addresses[0]; len(addresses) > 1 {
 		c.Node.Network = severalAddresses{transport.TCP, addresses}
 	}
-	c.TrustPeerPort = !slices.ContainsFunc(addresses, isRemote)
+	// A URL with http, or --peer-auto-tls, is the operator's consent. With certificates, it has no effect.
+	c.Node.Insecure = true
 	return e.completePeerTLS()
-}
-
-// isRemote reports whether other machines may reach a valid listen address.
-func isRemote(address string) bool {
-	host, _, _ := net.SplitHostPort(address)
-	return host != "localhost" && !net.ParseIP(host).IsLoopback()
 }
 
 // completeMember finds the node ID and the peers: in the data directory, from

@@ -16,6 +16,7 @@ import (
 func (e *etcdFlags) completePeerTLS() error {
 	node := &e.config.Node
 	files := &e.peerTLS
+	files.NoRoles = true // the certificates of etcd have none
 	secure := isSecure(e.listenPeer[0])
 	hasFiles := files.Cert != "" && files.Key != "" && files.CA != ""
 	automatic := e.peerAutoTLS && !e.peerAuth && files.Cert+files.Key+files.CA+files.ClientCert+files.ClientKey == ""

@@ -223,13 +223,13 @@ func TestForceNewClusterWithAutomaticCertificates(t *testing.T) {
 }
 
 // The flags are only evaluated: nothing listens at these addresses.
-func TestOnlyALoopbackPeerPortIsTrusted(t *testing.T) {
-	for urls, want := range map[string]bool{"http://localhost:1,http://[::1]:1": true, "http://127.0.0.1:1,http://a:1": false, "http://0.0.0.0:1": false} {
-		e, err := parseEtcd([]string{"--listen-peer-urls", urls})
-		require.NoError(t, err)
-		require.NoError(t, e.completePeers())
-		require.Equal(t, want, e.config.TrustPeerPort, urls)
-	}
+func TestAnHTTPPeerURLIsConsent(t *testing.T) {
+	e, err := parseEtcd([]string{"--listen-peer-urls", "http://0.0.0.0:1", "--log-level", "debug"})
+	require.NoError(t, err)
+	require.NoError(t, e.completePeers())
+	require.True(t, e.config.Node.Insecure)
+	require.NoError(t, e.completeClients())
+	require.Nil(t, e.config.HTTP.Debug, "debug logging opens no endpoint")
 }
 
 // zone is a resolver with an SRV record for each of its hosts.

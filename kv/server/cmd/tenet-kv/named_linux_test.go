@@ -64,7 +64,6 @@ func (n *namedProcess) launch() {
 		"--listen="+cmp.Or(n.listen, n.peer),
 		"--dir="+n.dir,
 		"--cluster=tenet-kv",
-		"--insecure-join",
 		"--client-listen="+n.clients,
 		"--http="+n.monitor,
 	)

@@ -34,9 +34,9 @@ client port at 127.0.0.1:2379 and the peer port at 127.0.0.1:2380.
 With --name, --seeds and --founders, servers found, join and leave the cluster
 by themselves. See docs/operate/names.md.
 
---listen, --cert, --key, --ca and --cert-roles configure the peer port, which
+--listen, --cert, --key and --ca configure the peer port, which
 gives access to all keys. The --client-* flags configure the client port, which
-serves etcd's API.`,
+serves etcd's API. Beyond loopback, each port needs its certificate, or --insecure.`,
 		Example: `  tenet kv serve --id 1 --dir data/1 \
     --peers     1=127.0.0.1:7001,2=127.0.0.1:7002,3=127.0.0.1:7003 \
     --endpoints 1=127.0.0.1:2371,2=127.0.0.1:2372,3=127.0.0.1:2373`,

@@ -13,13 +13,37 @@ func Imported(enabled bool) *State { return &State{Enabled: enabled, secret: noS
 // LacksSecret reports whether a table was imported and cannot sign tokens yet.
 func LacksSecret(t *meta.Table) bool { return t.Get(secretKey) == noSecret }
 
-// ChooseSecret returns the changes that give a table a secret if it lacks one.
-func ChooseSecret(t *meta.Table) (meta.Changes, error) {
+// originKey has the origin of the cluster that has chosen the secret. It is outside prefix,
+// which State.Changes replaces.
+const originKey = "secret-origin"
+
+// NeedsSecret reports whether Auth is enabled without a secret of this cluster. After a
+// restore, a recovery or a detach, another cluster may still use the one in the table.
+func NeedsSecret(t *meta.Table, origin string) bool {
+	return LacksSecret(t) || IsEnabled(t) && t.Get(originKey) != origin
+}
+
+// ForgetSecret makes all tokens invalid, in a state of a table that needs a secret.
+func (s *State) ForgetSecret() { s.secret = noSecret }
+
+// ChooseSecret returns the changes that give a table a secret if it needs one.
+func ChooseSecret(t *meta.Table, origin string) (meta.Changes, error) {
 	s, err := Read(t)
-	if err != nil || !LacksSecret(t) {
+	if err != nil || !NeedsSecret(t, origin) {
 		return nil, err
 	}
 	s.secret = ""
 	s.Revision++
-	return s.Changes(t)
+	changes, err := s.Changes(t)
+	changes[originKey] = origin
+	return changes, err
+}
+
+// WithoutSecret returns a table with which nobody can sign a token.
+func WithoutSecret(t *meta.Table) *meta.Table {
+	if !IsEnabled(t) {
+		return t
+	}
+	without, _ := t.With(meta.Changes{secretKey: noSecret}) // it does not grow
+	return without
 }

@@ -41,10 +41,13 @@ const (
 	rolePrefix  = prefix + "role/"
 )
 
+// IsEnabled is State.Enabled, without the cost of Read.
+func IsEnabled(t *meta.Table) bool { return t.Get(secretKey) != "" }
+
 // Read returns the state that a table holds. The caller may modify it.
 func Read(t *meta.Table) (*State, error) {
 	s := &State{
-		Enabled: t.Get(secretKey) != "", Revision: t.AuthGeneration() / 2, secret: t.Get(secretKey),
+		Enabled: IsEnabled(t), Revision: t.AuthGeneration() / 2, secret: t.Get(secretKey),
 		Users: map[string]*authpb.User{}, Roles: map[string]*authpb.Role{}, epochs: map[string]string{},
 	}
 	var err error

@@ -174,7 +174,7 @@ func TestAuthIsImportedWithoutASecret(t *testing.T) {
 		state := must(auth.Read(table))
 		user, _ := state.Verify(state.Token("root", time.Now()))
 		require.Equal(t, want, user)
-		table = must(table.With(must(auth.ChooseSecret(table))))
+		table = must(table.With(must(auth.ChooseSecret(table, ""))))
 	}
 }
 

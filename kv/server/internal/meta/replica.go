@@ -46,7 +46,10 @@ func IsSwap(command string) bool {
 //
 // An application with state on disk stores Table().Encode() in the transaction
 // of the commands that changed it, and calls Set when it opens its database.
-type Replica struct{ current atomic.Pointer[generation] }
+type Replica struct {
+	current atomic.Pointer[generation]
+	redact  atomic.Pointer[func(*Table) *Table]
+}
 
 type generation struct {
 	table    *Table
@@ -144,7 +147,21 @@ func ReadHeader(snapshot io.Reader) (t *Table, store io.Reader, err error) {
 
 // Snapshot adds the current table to a snapshot of the store. Closing the
 // result closes the store's snapshot.
-func (r *Replica) Snapshot(store io.WriterTo) io.WriterTo { return snapshot{r.Table(), store} }
+func (r *Replica) Snapshot(store io.WriterTo) io.WriterTo {
+	if redact := r.redact.Load(); redact != nil {
+		return snapshot{(*redact)(r.Table()), store}
+	}
+	return snapshot{r.Table(), store}
+}
+
+// Redact makes Snapshot write another table, until it is called with nil.
+func (r *Replica) Redact(redact func(*Table) *Table) {
+	if redact == nil {
+		r.redact.Store(nil)
+		return
+	}
+	r.redact.Store(&redact)
+}
 
 type snapshot struct {
 	table *Table

@@ -167,6 +167,14 @@ func (dataFS) MkdirAll(dir string, _ os.FileMode) error {
 	return err
 }
 
+func (fs dataFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	file, err := fs.FS.Create(name, category)
+	if err == nil {
+		_ = os.Chmod(name, 0o600) // some file systems have no modes, and the directory protects the file too
+	}
+	return file, err
+}
+
 func (dataFS) Lock(file string) (io.Closer, error) {
 	dir, err := disk.OS(filepath.Dir(file))
 	if err != nil {

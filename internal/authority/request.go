@@ -1,0 +1,45 @@
+package authority
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Request describes one certificate.
+type Request struct {
+	// Name is that of its files, and its common name.
+	Name string
+	// Cluster and Role are the parts of its URI: see transport.TLS.
+	Cluster, Role string
+	// Hosts are the DNS names and IP addresses of a node. A renewal without any keeps them.
+	Hosts    []string
+	Lifetime time.Duration
+}
+
+var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$`)
+
+// Parse reads ROLE or NAME=ROLE.
+func Parse(text string) (Request, error) {
+	name, role, hasName := strings.Cut(text, "=")
+	if !hasName {
+		name, role = strings.ReplaceAll(text, "/", "-"), text
+	}
+	if role != "admin" && role != "client" && role != "peer" && !isNode(role) {
+		return Request{}, fmt.Errorf("the role is %q, expected node/ID such as node/1, peer, admin or client", role)
+	}
+	// Some file systems ignore the case.
+	if !validName.MatchString(name) || strings.EqualFold(name, Name) {
+		return Request{}, fmt.Errorf("the name is %q, expected up to 64 letters, digits, dots, hyphens, underscores or @, and not %q", name, Name)
+	}
+	return Request{Name: name, Role: role}, nil
+}
+
+func isNode(role string) bool {
+	id, err := strconv.ParseUint(strings.TrimPrefix(role, "node/"), 10, 32)
+	return err == nil && id > 0 && role == fmt.Sprint("node/", id)
+}
+
+func (r Request) isServer() bool { return r.Role == "peer" || isNode(r.Role) }
