@@ -96,7 +96,7 @@ func callbackCases() map[string]callbackCase {
 
 		"the function of Read": {trap: "Read", blamed: "function for Read", trigger: (*n).read, panics: continuesInTheCaller},
 		"the function of Lead": {
-			trap: "Lead", blamed: "function for Lead", trigger: (*n).lead, panics: continuesInTheCaller, blocks: isReported, ignoredByClose: true,
+			trap: "Lead", blamed: "function for Lead", trigger: (*n).lead, panics: continuesInTheCaller, blocks: isReported,
 		},
 		"the codec of a caller":  {trap: "Encode", trigger: (*n).query, panics: continuesInTheCaller, blocks: holdsUpTheCaller},
 		"the writer of a backup": {trap: "Write", trigger: (*n).backup, panics: continuesInTheCaller, blocks: holdsUpTheCaller},
@@ -210,6 +210,10 @@ func (c callbackCase) testBlock(t *testing.T, n *trappedNode) {
 	assert.Equal(t, 1, strings.Count(n.log.String(), message), "lines in the log")
 
 	err := n.close()
+	if c.trap == "Lead" {
+		require.ErrorContains(t, err, "closed before the function of Lead had returned")
+		return
+	}
 	if c.ignoredByClose {
 		require.NoError(t, err)
 		return

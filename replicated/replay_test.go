@@ -330,6 +330,10 @@ func TestAnOperatorDropsACommandWithoutARecord(t *testing.T) {
 			startAllWith[firstJob](b)
 			b.submit(1, 10)
 			b.loseRecords()
+			startAllWith[jobWithoutTrace](b)
+			b.noneServes()
+			require.Contains(t, b.log.String(), "to drop the command, stop all nodes")
+			b.stopAll()
 			for id := range b.founded {
 				b.acceptReplay(id)
 			}

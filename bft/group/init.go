@@ -96,7 +96,7 @@ func (c *Config) existingFolder() (disk.Folder, error) {
 type emptyError struct{ dir string }
 
 func (e emptyError) Error() string {
-	return fmt.Sprintf("bft: the data directory %[1]s is empty. Is its volume mounted? If not, mount it, and restart the node. "+
+	return fmt.Sprintf("bft: the data directory %[1]s is empty. Is its volume mounted? If not, mount it first. "+
 		"If its disk is lost, leave the node stopped: it could sign twice. "+
 		`For a new cluster with new keys, run "tenet bft init %[1]s" once`, e.dir)
 }

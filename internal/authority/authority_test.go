@@ -67,17 +67,25 @@ func TestARenewalKeepsKeyHostsAndRole(t *testing.T) {
 	require.Equal(t, now.Add(lifetime), second.NotAfter, "it ends with its CA")
 
 	_, err = issue(t, dir, "node/1", func(r *Request) { r.Cluster = "tenet" })
-	require.ErrorContains(t, err, "check the cluster's name")
+	require.ErrorContains(t, err, "check the cluster's name, or delete that file")
+	require.NoError(t, os.Remove(filepath.Join(dir, "node-1.pem")))
+	_, err = issue(t, dir, "node/1", func(r *Request) { r.Cluster = "tenet" })
+	require.NoError(t, err)
 }
 
 func TestAMissingFileOfTheCAIsNotReplaced(t *testing.T) {
-	for _, name := range []string{"ca.pem", "ca.key"} {
+	for name, advice := range map[string]string{"ca.pem": "restore the CA's files", "ca.key": "where the CA's key is kept"} {
 		dir := t.TempDir()
 		_, err := issue(t, dir, "admin", nil)
 		require.NoError(t, err)
-		require.NoError(t, os.Remove(filepath.Join(dir, name)))
+		path, elsewhere := filepath.Join(dir, name), filepath.Join(t.TempDir(), name)
+		require.NoError(t, os.Rename(path, elsewhere))
 		_, err = issue(t, dir, "admin", nil)
-		require.ErrorContains(t, err, "choose another directory for a new CA")
+		require.ErrorContains(t, err, advice)
+
+		require.NoError(t, os.Rename(elsewhere, path))
+		_, err = issue(t, dir, "admin", nil)
+		require.NoError(t, err)
 	}
 }
 

@@ -30,7 +30,7 @@ type credentials struct {
 
 // certificatesIn returns where these files are, in a cluster's directory.
 func certificatesIn(dir string) *replicated.TLS {
-	return &replicated.TLS{Cert: filepath.Join(dir, "cert.pem"), Key: filepath.Join(dir, "key.pem"), CA: filepath.Join(dir, "ca.pem")}
+	return &replicated.TLS{Cert: filepath.Join(dir, "cert.pem"), Key: filepath.Join(dir, "key.pem"), CA: filepath.Join(dir, "ca.pem"), NoRoles: true}
 }
 
 // authority is a certificate authority (CA).

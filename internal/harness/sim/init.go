@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
@@ -30,9 +31,17 @@ func (n network) IsLocal() bool { return !n.p.world.needsInit }
 // Init runs "tenet node init" once, and waits for it, in the main process. No fault of the
 // network hits the operator, but all hit the nodes.
 func (w *World) Init(address string) error {
+	err := w.initWithin(address, initTimeout)
+	if err != nil && strings.Contains(err.Error(), "allow more time") { // as a lock service demands
+		return w.initWithin(address, initTimeout+time.Minute)
+	}
+	return err
+}
+
+func (w *World) initWithin(address string, timeout time.Duration) error {
 	p := w.newProcess("init", nil)
 	defer p.Kill()
-	return w.Call(p, initTimeout, func(ctx context.Context) error {
+	return w.Call(p, timeout, func(ctx context.Context) error {
 		created, err := replicated.Init(ctx, address, replicated.ClientConfig{Network: p.Network})
 		w.Logf("operator: init at %s: %+v, %v", address, created, err)
 		return err

@@ -187,7 +187,7 @@ func startDetector(ctx context.Context, _ *world, c replicated.Config) (node, er
 // startSeededDetector starts a member of a group that grows through its seeds.
 func startSeededDetector(_ context.Context, w *world, c replicated.Config) (node, error) {
 	config := membership.Config{
-		ID: c.ID, Dir: c.Dir, Folder: c.Folder, Address: c.Peers[c.ID], Network: c.Network, Logger: c.Logger,
+		ID: c.ID, Dir: c.Dir, Folder: c.Folder, Group: "detector", Address: c.Peers[c.ID], Network: c.Network, Logger: c.Logger,
 	}
 	if c.ID != w.founders[0] {
 		config.Seeds = []string{c.Peers[w.founders[0]]}

@@ -173,6 +173,7 @@ func (w *world) restore(ids ...nodeID) {
 	w.t.Helper()
 	for _, id := range ids {
 		w.emptyDisk(id)
+		w.servers[id].database = nil // the manual says to start with an empty one
 		w.servers[id].peers = w.peersOf(ids...)
 		w.servers[id].join = false
 		w.must(replicated.Restore(w.config(id), bytes.NewReader(w.backup)))

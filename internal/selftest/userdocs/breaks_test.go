@@ -30,7 +30,10 @@ var goneNames = []string{
 //
 //	{files: "examples/", old: "tenet.Start(", new: "tenet.StartKV("},
 //	{files: "examples/shop/", drop: true},
-var programEdits []edit
+var programEdits = []edit{
+	// It is the default.
+	{files: "replicated/example_naming_test.go", old: ", Roles: true}", new: "}"},
+}
 
 // scriptEdits do the same to the "sh run" blocks of a page. For example:
 //
