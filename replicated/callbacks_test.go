@@ -51,8 +51,6 @@ type callbackCase struct {
 	trigger func(*trappedNode) error
 	panics  afterPanic
 	blocks  afterBlock
-	// ignoredByClose means that Close does not wait for the callback.
-	ignoredByClose bool
 }
 
 // callbackCases backs the table in docs/reference/callbacks.md.
@@ -212,10 +210,6 @@ func (c callbackCase) testBlock(t *testing.T, n *trappedNode) {
 	err := n.close()
 	if c.trap == "Lead" {
 		require.ErrorContains(t, err, "closed before the function of Lead had returned")
-		return
-	}
-	if c.ignoredByClose {
-		require.NoError(t, err)
 		return
 	}
 	require.ErrorContains(t, err, message)

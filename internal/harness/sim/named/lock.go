@@ -6,11 +6,14 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/replicated"
 )
+
+const lockTTL = 2 * time.Second
 
 // tokens is the workload of the lock service: all nodes compete for one lock.
 type tokens struct {
@@ -23,11 +26,12 @@ func newTokens(w *sim.World) *tokens { return &tokens{w: w, granted: map[lock.To
 
 func (t *tokens) start(p *sim.Process, c replicated.Config) (*node, error) {
 	service := client.NewService()
+	service.ShortenDelay(private.Key{}, lockTTL) // a minute without locks would take most of a run
 	n, err := replicated.Start(p.Stopping, service, c)
 	if err != nil {
 		return nil, err
 	}
-	locks, err := client.New(service.At(n), client.Config{TTL: 2 * time.Second, Drift: 0.1})
+	locks, err := client.New(service.At(n), client.Config{TTL: lockTTL, Drift: 0.1})
 	if err != nil {
 		return nil, errors.Join(err, n.Close(p.Stopping))
 	}

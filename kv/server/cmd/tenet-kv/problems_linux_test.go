@@ -50,7 +50,7 @@ func TestTheMonitoringPortReportsCertificatesBeforeTheyExpire(t *testing.T) {
 	t.Parallel()
 	cert, key := selfSigned(t, time.Hour)
 	t.Run("peer port", func(t *testing.T) {
-		n := startAlone(t, "--cert="+cert, "--key="+key, "--ca="+cert)
+		n := startAlone(t, "--cert="+cert, "--key="+key, "--ca="+cert, "--cert-roles=false")
 		n.awaitProblem("the node's certificate expires at")
 	})
 	t.Run("client port", func(t *testing.T) {

@@ -366,6 +366,7 @@ func restoreAsEtcdutl(s *site, m *etcdProcess) {
 	const checksumBytes = 32
 	content, err := os.ReadFile(s.snapshot)
 	require.NoError(s.t, err)
+	require.NoError(s.t, os.RemoveAll(filepath.Join(m.dir, "member"))) // as etcd's runbooks do
 	file := filepath.Join(m.dir, "member", "snap", "db")
 	require.NoError(s.t, os.MkdirAll(filepath.Dir(file), 0o700))
 	require.NoError(s.t, os.WriteFile(file, content[:len(content)-checksumBytes], 0o600))
