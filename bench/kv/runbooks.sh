@@ -176,7 +176,7 @@ maintenance() {
 }
 
 monitoring() {
-  cluster --log-level debug
+  cluster --enable-pprof
   for path in health livez 'readyz?exclude=data_corruption'; do web "$(probe 1)/$path"; done
   prints 'linearizable_read ok' web "$(client 1)/readyz?verbose"
   prints 'goroutine profile' web "$(client 1)/debug/pprof/goroutine?debug=1"

@@ -119,6 +119,7 @@ type processes struct {
 	states sync.Map
 	// client is nil unless the service has a replicated log.
 	client *replicated.Client
+	admin  administrator
 	load   *load
 }
 
@@ -185,6 +186,12 @@ func (c *processes) startAll(p program) {
 	}
 }
 
+// An administrator moves the leadership, and appends padding to the log.
+type administrator interface {
+	Transfer(context.Context, machine.NodeID) error
+	Do(ctx context.Context, padding string) (string, error)
+}
+
 // dial connects the checkout's client to the replicated log.
 func (c *processes) dial() {
 	c.await("a connection", func(ctx context.Context) (err error) {
@@ -192,6 +199,7 @@ func (c *processes) dial() {
 		return err
 	})
 	c.Cleanup(func() { _ = c.client.Close() })
+	c.admin = c.client
 }
 
 func (c *processes) start(id machine.NodeID, p program) {
@@ -225,7 +233,7 @@ func (c *processes) stop(id machine.NodeID, how func(*process) error) {
 			if !votes(s) {
 				return nil
 			}
-			return c.client.Transfer(ctx, s.ID)
+			return c.admin.Transfer(ctx, s.ID)
 		})
 	}
 	p := c.running[id]
@@ -308,7 +316,7 @@ func (c *processes) status(id machine.NodeID) (s replicated.Status) {
 func (c *processes) pad(padding string) {
 	appendOne := func() {
 		c.await("a large entry", func(ctx context.Context) error {
-			_, err := c.client.Do(ctx, padding)
+			_, err := c.admin.Do(ctx, padding)
 			return err
 		})
 	}
@@ -339,7 +347,7 @@ func (c *processes) rotateLeadership() {
 			if !votes(s) {
 				return c.load.progress(ctx)
 			}
-			if err := c.client.Transfer(ctx, s.ID); err != nil {
+			if err := c.admin.Transfer(ctx, s.ID); err != nil {
 				return err
 			}
 			before := c.status(id)

@@ -53,8 +53,12 @@ func (c *servers) startWithLoad(old program) {
 	c.load.start(clients, newRegisterLoad(c.processes))
 }
 
-// enableAuth makes all clients use one token from then on.
-func (c *servers) enableAuth() { c.call(c.load.clients[0], "/enable-auth", "") }
+// enableAuth makes all clients use one token from then on. An upgraded server then closes its
+// peer port, so it is administered through the client port.
+func (c *servers) enableAuth() {
+	c.call(c.load.clients[0], "/enable-auth", "")
+	c.admin = rootUser{c.processes}
+}
 
 // requireAuth requires that each server refuses what the user may not do.
 func (c *servers) requireAuth() {
@@ -82,7 +86,7 @@ func upgradeServer(t *testing.T, old, current program) {
 	c.enableAuth()
 	// A server resumes from its database, so it loads no snapshot of its own.
 	rolling{compact: (*processes).padKV, persistent: true}.upgrade(c.processes, old, current)
-	c.finalize()
+	rootUser{c.processes}.finalize()
 
 	c.named = true
 	for _, id := range c.peers.IDs() {

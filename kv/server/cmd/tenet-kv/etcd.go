@@ -112,7 +112,7 @@ func newEtcdFlags() *etcdFlags {
 	f.IntVar(&c.BcryptCost, "bcrypt-cost", 10, "`cost` of password hashes")
 	f.StringVar(&e.permissions, "permissions", "", "permissions `file`, as for the serve command")
 	e.setMemory = memoryFlags(f, c)
-	f.BoolVar(&e.pprof, "enable-pprof", false, "serve /debug/pprof/ to all clients, as --log-level debug does")
+	f.BoolVar(&e.pprof, "enable-pprof", false, "serve /debug/pprof/ to administrators")
 	f.StringVar(&e.logLevel, "log-level", "info", "`level`: debug, info, warn or error")
 	f.StringVar(&e.logFormat, "log-format", "json", "`format`: json or console")
 	listVar(f, &e.logOutputs, "log-outputs", []string{"default"}, "`targets`: stderr, stdout or files")
