@@ -47,7 +47,8 @@ func (h *Health) Fail(reason error) {
 const healthTimeout = 400 * time.Millisecond
 
 // Problems lists the configuration errors that the running host has detected,
-// peers that reject it or belong to another cluster, and a disk that has stalled.
+// peers that reject it or belong to another cluster, and a disk that has stalled or
+// does not take a snapshot.
 func (h *Host) Problems() (problems []string) {
 	if h.stalled() && h.Log().Full == nil { // a full log has its own problem and remedy
 		problems = append(problems, fmt.Sprintf("a write has waited for the disk for more than %v: "+
@@ -56,6 +57,11 @@ func (h *Host) Problems() (problems []string) {
 	if tls := h.config.TLS; tls != nil && tls.AllowPlaintext {
 		problems = append(problems, "the node still accepts plaintext connections: "+
 			"once all nodes and clients have certificates, restart it without TLS.AllowPlaintext (flag -allow-plaintext)")
+	}
+	for _, g := range h.groups.Running() {
+		if problem := g.inbound.Problem(); problem != "" {
+			problems = append(problems, problem)
+		}
 	}
 	problems = append(problems, h.binding.Problems()...)
 	problems = append(problems, h.admission.Problems()...)

@@ -4,7 +4,9 @@
 package inbound
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"log/slog"
 	"maps"
 	"sync"
@@ -15,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/inbox"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -51,6 +54,9 @@ type Receiver struct {
 	mu sync.Mutex
 	// warned has the time of the last warning about each peer.
 	warned map[machine.NodeID]time.Time
+	// unwritten describes the last part that the disk has not taken, at the time unwrittenAt.
+	unwritten   string
+	unwrittenAt time.Time
 }
 
 // New returns the Receiver of a group.
@@ -168,9 +174,33 @@ func (r *Receiver) dropPart(from machine.NodeID, b machine.Blob, err error) {
 	}
 	c.Logger.Warn("a part of a snapshot could not be written", "group", c.Group, "error", err)
 	c.Blobs.Release(b)
-	if errors.Is(err, blob.ErrDamaged) {
-		r.rt.Reach(markRejected)
-		// The machine would request the last part forever. Only another blob helps.
-		c.Network.Send(from, control.Channel, control.Message{Group: c.Group, Rejected: b})
+	if !errors.Is(err, blob.ErrDamaged) {
+		r.noteUnwritten(b, err)
+		return
 	}
+	r.rt.Reach(markRejected)
+	// The machine would request the last part forever. Only another blob helps.
+	c.Network.Send(from, control.Channel, control.Message{Group: c.Group, Rejected: b})
+}
+
+// problemTime is how long a failed write is reported. The sender repeats its part much sooner.
+const problemTime = 30 * time.Second
+
+func (r *Receiver) noteUnwritten(b machine.Blob, err error) {
+	remedy := cmp.Or(shortage.Remedy(err), "check the disk")
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.unwritten = fmt.Sprintf("group %d cannot catch up, because it cannot store a snapshot of %d bytes: %v; %s",
+		r.config.Group, b.Size, err, remedy)
+	r.unwrittenAt = r.rt.Now()
+}
+
+// Problem says why a snapshot cannot be received, or is "".
+func (r *Receiver) Problem() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.unwritten == "" || r.rt.Since(r.unwrittenAt) > problemTime {
+		return ""
+	}
+	return r.unwritten
 }
