@@ -164,6 +164,9 @@ func (c *Config) complete() error {
 			wrong = append(wrong, errors.New("a peer CRL and allowed peer names need TLS files for the peer port"))
 		}
 	}
+	if c.Permissions != nil && c.Node.TLS != nil && c.Node.TLS.AllowPlaintext {
+		wrong = append(wrong, errors.New("permissions need a peer port that requires certificates: remove AllowPlaintext (flag --allow-plaintext)"))
+	}
 	if r := c.Retention; r.Period != 0 && (r.Period < time.Second || r.Revisions != 0) {
 		wrong = append(wrong, fmt.Errorf("the retention is %v and %d revisions, expected either at least 1s or a number of revisions", r.Period, r.Revisions))
 	}

@@ -12,8 +12,8 @@ import (
 // The peer port also serves Tenet's own clients and tools, and knows no users. So it must not
 // serve them without a certificate while the client port asks for credentials.
 
-var errPeerPortClosed = errors.New("clients need credentials, and the peer port has no certificates, so it serves only replication, which stays trusted: " +
-	"use the client port, or give the peer port TLS; see docs/etcd/auth.md")
+var errPeerPortClosed = errors.New("clients need credentials, and the peer port requires no certificates, so it serves only replication, which stays trusted: " +
+	"use the client port, or give the peer port TLS and end --allow-plaintext; see docs/etcd/auth.md")
 
 // inMemory is the store as the application of a node, if it has no database.
 type inMemory struct {

@@ -51,6 +51,42 @@ func TestAuthClosesAPeerPortWithoutCertificates(t *testing.T) {
 	})
 }
 
+// The member has missed the start of Auth, and learns of it while the read waits.
+func TestAMemberThatIsBehindServesNoKeyOnItsPeerPort(t *testing.T) {
+	ctx, c := t.Context(), newDisks(t, 3)
+	for i := range c.configs {
+		c.configs[i].BcryptCost = 4
+	}
+	c.start(0, 1, 2)
+	conn := c.dial(c.servers[0])
+	addAccounts(ctx, conn)
+	c.stop(2)
+	must(conn.AuthEnable(ctx))
+	must(conn.Put(login(ctx, conn, "root"), "secret", "value"))
+	c.stop(0, 1)
+
+	behind := c.configs[2].Node
+	require.NoError(t, c.try(2))
+	stranger := must(replicated.Dial(ctx, []string{behind.Peers[behind.ID]}, replicated.ClientConfig{Network: c.net.Host("client")}))
+	defer stranger.Close()
+	read := make(chan error, 1)
+	limited := within(t, time.Minute)
+	go func() {
+		_, err := kv.In[string](client.New(stranger), "").Get(limited, "secret")
+		read <- err
+	}()
+	c.start(0, 1)
+	require.ErrorContains(t, <-read, "serves only replication")
+}
+
+func TestPermissionsRefusePlaintextPeers(t *testing.T) {
+	config := newDisks(t, 1).configs[0]
+	config.Permissions = &Permissions{}
+	config.Node.TLS = &replicated.TLS{CA: "ca.pem", Cert: "node.pem", Key: "node.key", AllowPlaintext: true}
+	_, err := Start(t.Context(), config)
+	require.ErrorContains(t, err, "remove AllowPlaintext")
+}
+
 func TestOnlyAdministratorsGetProfilesOrFinalize(t *testing.T) {
 	debug := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "a profile") })
 	simulate(t, Config{BcryptCost: 4, HTTP: HTTP{Debug: debug}}, func(t *testing.T, c *three) {

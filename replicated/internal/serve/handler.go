@@ -91,7 +91,14 @@ func (h *Handler) Handle(connected context.Context, c *Conn, request any) {
 
 // respond takes no context, because the end of one would close the connection. The
 // write has a timeout of its own.
-func (c *Conn) respond(r machine.Data) { c.frames.Post(context.Background(), r) }
+func (c *Conn) respond(r machine.Data) {
+	// The state that admitted the request may have been behind the one that has served it.
+	if c.isRefused() {
+		c.frames.Close()
+		return
+	}
+	c.frames.Post(context.Background(), r)
+}
 
 // forward proposes a client's entry. Only the wait for a leader is limited: once the
 // leader has the entry, a retry would add a second copy.

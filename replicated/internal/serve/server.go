@@ -82,7 +82,12 @@ type Conn struct {
 	paused     atomic.Bool
 	roundTrip  roundTrip
 	goroutines sched.WaitGroup
+	// refuses is Config.Refuses.
+	refuses func() error
 }
+
+// isRefused reports whether the connection must end. The client gets the reason when it connects again.
+func (c *Conn) isRefused() bool { return c.refuses != nil && c.refuses() != nil }
 
 // NewServer returns a Server without connections.
 func NewServer(rt *sched.Scheduler, c Config) *Server {
@@ -138,6 +143,7 @@ func (s *Server) newConn(conn net.Conn, version uint16) *Conn {
 		results:   make(chan struct{}, MaxResults),
 		running:   heartbeat.NewQueries(),
 		roundTrip: roundTrip{connected: s.rt.Now()},
+		refuses:   s.config.Refuses,
 	}
 }
 
@@ -155,8 +161,7 @@ func (s *Server) readRequests(connected context.Context, c *Conn) error {
 		if err != nil {
 			return nil
 		}
-		// The client gets the reason when it connects again.
-		if refuses := s.config.Refuses; refuses != nil && refuses() != nil {
+		if c.isRefused() {
 			return nil
 		}
 		m, err := message.Decode(b)
