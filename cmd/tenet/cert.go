@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -50,6 +51,9 @@ delete the old one first. See docs/operate/certificates.md.`,
 				r.Lifetime = time.Duration(days) * 24 * time.Hour
 				requests = append(requests, r)
 			}
+			if err := checkHosts(hosts, requests); err != nil {
+				return err
+			}
 			return issueAll(command.OutOrStdout(), dir, requests)
 		},
 	}
@@ -59,6 +63,18 @@ delete the old one first. See docs/operate/certificates.md.`,
 	flags.StringSliceVar(&hosts, "host", nil, "DNS `names` and IP addresses for the certificates of nodes; only the clients of tenet-kv check them")
 	flags.IntVar(&days, "days", 365, "lifetime of the certificates")
 	return command
+}
+
+func checkHosts(hosts []string, requests []authority.Request) error {
+	if len(hosts) > 0 && !slices.ContainsFunc(requests, authority.Request.IsServer) {
+		return errors.New("--host is only for the certificates of nodes, and no argument is one: remove it")
+	}
+	for _, host := range hosts {
+		if err := authority.CheckHost(host); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func issueAll(out io.Writer, dir string, requests []authority.Request) error {

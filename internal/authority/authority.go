@@ -40,10 +40,11 @@ type Authority struct {
 // Open returns the CA of a directory. It creates one if the directory has no certificate.
 func Open(dir string, now time.Time) (*Authority, error) {
 	a := &Authority{dir: dir}
-	trusted, err := readCertificates(a.path(Name, ".pem"))
-	if errors.Is(err, fs.ErrNotExist) {
-		return a, a.create(now)
+	// The CA exists from an earlier call, or because another process was first.
+	if err := a.create(now); !errors.Is(err, fs.ErrExist) {
+		return a, err
 	}
+	trusted, err := readCertificates(a.path(Name, ".pem"))
 	if err != nil {
 		return nil, err
 	}
@@ -61,13 +62,23 @@ func Open(dir string, now time.Time) (*Authority, error) {
 
 func (a *Authority) path(name, extension string) string { return filepath.Join(a.dir, name+extension) }
 
+// create returns fs.ErrExist if there is a CA.
 func (a *Authority) create(now time.Time) (err error) {
-	// A new CA would replace certificates that a cluster uses with ones that it refuses.
-	if others, _ := filepath.Glob(a.path("*", ".pem")); len(others) > 0 {
-		return fmt.Errorf("%s exists, but not %s: restore the CA's files, or choose another directory for a new CA", others[0], a.path(Name, ".pem"))
-	}
 	if err := os.MkdirAll(a.dir, 0o700); err != nil {
 		return err
+	}
+	// The listing comes first: if it shows a certificate of another process, its CA exists by then.
+	others, err := fs.Glob(os.DirFS(a.dir), "*.pem")
+	if err != nil {
+		return err
+	}
+	if _, err := os.Lstat(a.path(Name, ".pem")); err == nil {
+		return fs.ErrExist
+	}
+	// A new CA would replace certificates that a cluster uses with ones that it refuses.
+	if len(others) > 0 {
+		return fmt.Errorf("%s exists, but not %s: restore the CA's files, or choose another directory for a new CA",
+			filepath.Join(a.dir, others[0]), a.path(Name, ".pem"))
 	}
 	if a.key, err = keyAt(a.path(Name, ".key")); err != nil {
 		return err
@@ -83,7 +94,7 @@ func (a *Authority) create(now time.Time) (err error) {
 		BasicConstraintsValid: true,
 	}
 	a.cert = template
-	a.cert, err = a.sign(Name, template, a.key)
+	a.cert, err = a.sign(Name, template, a.key, os.Link)
 	a.IsNew = err == nil
 	return err
 }
@@ -110,7 +121,7 @@ func (a *Authority) Issue(r Request, now time.Time) (Issued, error) {
 		URIs:                  []*url.URL{{Scheme: "tenet", Host: "cluster", Path: "/" + r.Cluster + "/" + r.Role}},
 		BasicConstraintsValid: true,
 	}
-	if r.isServer() {
+	if r.IsServer() {
 		template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
 		addHosts(template, r.Hosts)
 	}
@@ -123,7 +134,7 @@ func (a *Authority) Issue(r Request, now time.Time) (Issued, error) {
 	if err != nil {
 		return Issued{}, err
 	}
-	_, err = a.sign(r.Name, template, key)
+	_, err = a.sign(r.Name, template, key, os.Rename)
 	return Issued{Path: path, Expires: template.NotAfter, IsRenewal: isRenewal}, err
 }
 
@@ -158,12 +169,12 @@ func continueFrom(path string, template *x509.Certificate) (exists bool, _ error
 }
 
 // sign writes the certificate for a key.
-func (a *Authority) sign(name string, template *x509.Certificate, key crypto.Signer) (*x509.Certificate, error) {
+func (a *Authority) sign(name string, template *x509.Certificate, key crypto.Signer, place placement) (*x509.Certificate, error) {
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
 	if err != nil {
 		return nil, fmt.Errorf("create the certificate %s: %w", name, err)
 	}
-	if err := writePEM(a.path(name, ".pem"), "CERTIFICATE", der, 0o644); err != nil {
+	if err := writePEM(a.path(name, ".pem"), "CERTIFICATE", der, 0o644, place); err != nil {
 		return nil, err
 	}
 	return x509.ParseCertificate(der)

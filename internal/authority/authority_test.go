@@ -3,8 +3,10 @@ package authority
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -93,5 +95,40 @@ func TestParseRefuses(t *testing.T) {
 	for _, text := range []string{"", "node", "node/0", "node/01", "node/4294967296", "root", "=admin", "ca=admin", "CA=admin", "../a=client", "a=b=client"} {
 		_, err := Parse(text)
 		require.Error(t, err, text)
+	}
+}
+
+func TestFirstCallsAtOnceShareOneCA(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "certs")
+	opened, errs := make([]*Authority, 8), make([]error, 8)
+	var calls sync.WaitGroup
+	for i := range opened {
+		calls.Go(func() { opened[i], errs[i] = Open(dir, now) })
+	}
+	calls.Wait()
+	require.NoError(t, errors.Join(errs...))
+	stored, err := Open(dir, now)
+	require.NoError(t, err)
+	for _, a := range opened {
+		require.True(t, a.cert.Equal(stored.cert))
+		require.True(t, isKeyOf(a.key, stored.cert))
+	}
+}
+
+func TestTheDirectoryIsNoPattern(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "certs[1]")
+	_, err := issue(t, dir, "admin", nil)
+	require.NoError(t, err)
+	require.NoError(t, os.Remove(filepath.Join(dir, "ca.pem")))
+	_, err = Open(dir, now)
+	require.ErrorContains(t, err, "restore the CA's files")
+}
+
+func TestCheckHost(t *testing.T) {
+	for _, host := range []string{"::1", "10.0.0.1", "localhost", "kv-1.example", "*.kv.svc"} {
+		require.NoError(t, CheckHost(host))
+	}
+	for _, host := range []string{"", "a b", "[::1]", "10.0.0.1:2379", "https://kv.example", "bücher.example"} {
+		require.Error(t, CheckHost(host), host)
 	}
 }

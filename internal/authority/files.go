@@ -68,7 +68,11 @@ func keyAt(path string) (crypto.Signer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return key, writePEM(path, "PRIVATE KEY", der, 0o600)
+	err = writePEM(path, "PRIVATE KEY", der, 0o600, os.Link)
+	if errors.Is(err, fs.ErrExist) {
+		return readKey(path) // another process was first
+	}
+	return key, err
 }
 
 func isKeyOf(key crypto.Signer, cert *x509.Certificate) bool {
@@ -76,16 +80,19 @@ func isKeyOf(key crypto.Signer, cert *x509.Certificate) bool {
 	return ok && public.Equal(cert.PublicKey)
 }
 
-// writePEM replaces a file at once, because a node may be reading it.
-func writePEM(path, kind string, der []byte, mode fs.FileMode) error {
+// A placement gives a complete file its name: os.Rename replaces one, and os.Link fails instead.
+type placement func(from, to string) error
+
+// writePEM makes a file appear at once, because a node may be reading it.
+func writePEM(path, kind string, der []byte, mode fs.FileMode, place placement) error {
 	file, err := os.CreateTemp(filepath.Dir(path), ".new-*")
 	if err != nil {
 		return err
 	}
-	defer os.Remove(file.Name()) // it fails after the rename
+	defer os.Remove(file.Name()) // it fails after a rename
 	err = pem.Encode(file, &pem.Block{Type: kind, Bytes: der})
 	if err := errors.Join(err, file.Chmod(mode), file.Sync(), file.Close()); err != nil {
 		return err
 	}
-	return os.Rename(file.Name(), path)
+	return place(file.Name(), path)
 }

@@ -2,6 +2,7 @@ package authority
 
 import (
 	"fmt"
+	"net"
 	"regexp"
 	"strconv"
 	"strings"
@@ -42,4 +43,15 @@ func isNode(role string) bool {
 	return err == nil && id > 0 && role == fmt.Sprint("node/", id)
 }
 
-func (r Request) isServer() bool { return r.Role == "peer" || isNode(r.Role) }
+// IsServer reports whether the certificate is a node's. No other has hosts.
+func (r Request) IsServer() bool { return r.Role == "peer" || isNode(r.Role) }
+
+var validHost = regexp.MustCompile(`^(\*\.)?[\w-]+(\.[\w-]+)*$`)
+
+// CheckHost rejects what no client could find in a certificate.
+func CheckHost(host string) error {
+	if net.ParseIP(host) == nil && !validHost.MatchString(host) {
+		return fmt.Errorf("the host is %q, expected an IP address or a DNS name in ASCII, without a scheme, a port or brackets", host)
+	}
+	return nil
+}
