@@ -106,9 +106,10 @@ func (h *Held) Remaining() time.Duration {
 // Unlock keeps trying for up to 2 s after ctx is done, so it can be deferred
 // with a context that is canceled at shutdown.
 //
-// While the function of [Held.Run] is running, Unlock cancels it, and waits for Run to
-// release the lock. If ctx ends first, or after 10 s, Unlock fails, and the lock stays held
-// until that function returns. So the function itself should return, and not call Unlock.
+// While the function of [Held.Run] is running, Unlock instead cancels the context that Run has
+// passed to it, and waits for Run's release, which tries for 2 s. Until then the lock is held,
+// so [Held.Context] is live. Unlock gives up after 10 s, or 2 s after ctx is done, and the lock
+// stays held until that function returns. So the function itself should return, and not call Unlock.
 func (h *Held) Unlock(ctx context.Context) error {
 	h.work.CompareAndSwap(nil, noWork)
 	if w := h.work.Load(); w != noWork && !w.returned.Load() {

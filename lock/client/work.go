@@ -21,9 +21,9 @@ import (
 // a shutdown, the next holder starts only after this one has cleaned up.
 //
 // The context of work carries the fencing token. It ends when ctx does, when the
-// lock is lost, or when Close is called. context.Cause then returns the cause of
-// ctx, that of [Held.Context], or ErrClosed. If one of these has happened already,
-// Run does not call work.
+// lock is lost, or when Unlock or Close is called. context.Cause then returns the cause
+// of ctx, that of [Held.Context], ErrReleased or ErrClosed. If one of these has happened
+// already, Run does not call work.
 //
 // Run returns the errors of work and of [Held.Unlock], joined. So the error matches
 // ErrLost or ErrExpired if the lock was lost before work returned. An ErrUnknown
@@ -87,13 +87,28 @@ const stopTimeout = 10 * time.Second
 func (w *workContext) stop(ctx context.Context) error {
 	w.cancel(ErrReleased)
 	rt := w.held.session.rt
-	ctx, cancel := rt.WithTimeout(ctx, stopTimeout)
+	limited, cancel := rt.WithTimeout(ctx, stopTimeout)
 	defer cancel()
+	hasEnded := w.endsWithin(limited)
+	if !hasEnded && ctx.Err() != nil {
+		// A deferred Unlock often has a context that is done.
+		grace, cancel := rt.WithTimeout(context.Background(), patience)
+		defer cancel()
+		hasEnded = w.endsWithin(grace)
+	}
+	if !hasEnded {
+		return fmt.Errorf("lock: unlock: the lock stays held until the function of Run returns: %w", outcome.Unknown(limited.Err()))
+	}
+	return w.releaseErr
+}
+
+func (w *workContext) endsWithin(ctx context.Context) bool {
+	rt := w.held.session.rt
 	select {
 	case <-sched.Case(rt, w.ended):
-		return w.releaseErr
+		return true
 	case <-sched.Wait(rt, ctx.Done()):
-		return fmt.Errorf("lock: unlock: the lock stays held until the function of Run returns: %w", outcome.Unknown(ctx.Err()))
+		return false
 	}
 }
 

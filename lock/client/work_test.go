@@ -71,6 +71,18 @@ func TestUnlockWaitsForTheWork(t *testing.T) {
 	})
 }
 
+func TestUnlockOfAWorkOutlastsItsContext(t *testing.T) {
+	eachClient(t, func(t *testing.T, l, rival *Locks) {
+		held := must(t, l, "job")
+		ran := waits(func() error { return held.Run(t.Context(), cleansUpFor(patience/2)) })
+		canceled, cancel := context.WithCancel(t.Context())
+		cancel()
+		require.NoError(t, held.Unlock(canceled))
+		require.ErrorIs(t, <-ran, ErrReleased)
+		require.NoError(t, errors.Join(l.Close(t.Context()), rival.Close(t.Context())))
+	})
+}
+
 func TestCloseWaitsForTheWork(t *testing.T) {
 	eachClient(t, func(t *testing.T, l, rival *Locks) {
 		const cleanup = 3 * defaultTTL // so the session must be renewed meanwhile
