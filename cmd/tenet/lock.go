@@ -44,7 +44,8 @@ func newLockServe() *cobra.Command {
 With --name, --seeds and --founders, servers found, join and leave the cluster by themselves.
 See docs/operate/names.md.`,
 		Example: `  tenet lock serve --dir data
-  tenet lock serve --id 1 --dir data/1 --peers 1=10.0.0.1:7400,2=10.0.0.2:7400,3=10.0.0.3:7400`,
+  tenet lock serve --id 1 --dir data/1 --peers 1=10.0.0.1:7400,2=10.0.0.2:7400,3=10.0.0.3:7400 \
+    --ca certs/ca.pem --cert certs/node-1.pem --key certs/node-1.key`,
 		Args: cobra.NoArgs,
 	}
 	shared := flag.NewFlagSet("", flag.ContinueOnError)

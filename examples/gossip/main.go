@@ -22,14 +22,15 @@ func main() {
 	name := flag.String("name", "", "this member's name")
 	listen := flag.String("listen", "127.0.0.1:7946", "this member's UDP address")
 	seed := flag.String("seed", "127.0.0.1:7946", "the address of any member")
+	insecure := flag.Bool("insecure", false, "trust the network beyond loopback")
 	flag.Parse()
-	if err := chat(context.Background(), *name, *listen, *seed, os.Stdin); err != nil {
+	if err := chat(context.Background(), *name, *listen, *seed, *insecure, os.Stdin); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func chat(ctx context.Context, name, listen, seed string, input io.Reader) error {
-	node, err := gossip.Start(gossip.Config{Cluster: "chat", Name: name, Listen: listen, Seeds: []string{seed}})
+func chat(ctx context.Context, name, listen, seed string, insecure bool, input io.Reader) error {
+	node, err := gossip.Start(gossip.Config{Cluster: "chat", Name: name, Listen: listen, Seeds: []string{seed}, Insecure: insecure})
 	if err != nil {
 		return err
 	}

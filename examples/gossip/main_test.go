@@ -22,7 +22,7 @@ func TestALineArrives(t *testing.T) {
 	require.NoError(t, err)
 	defer func() { require.NoError(t, seed.Close()) }()
 	messages := seed.Messages(ctx)
-	require.NoError(t, chat(ctx, "ada", "127.0.0.1:0", seed.Self().Addr, strings.NewReader("hello\n")))
+	require.NoError(t, chat(ctx, "ada", "127.0.0.1:0", seed.Self().Addr, false, strings.NewReader("hello\n")))
 	var got gossip.Message
 	for got = range messages {
 		cancel()

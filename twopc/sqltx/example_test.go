@@ -17,7 +17,10 @@ func ExampleOpen_replicated() {
 	ctx := context.Background()
 	m, err := sqltx.Open(ctx, coordinator.Config{
 		Dir: "data", Name: "bank",
-		Replicated: &replicated.Config{ID: 1, Peers: replicated.Peers{1: "app1:7001", 2: "app2:7001", 3: "app3:7001"}},
+		Replicated: &replicated.Config{
+			ID: 1, Peers: replicated.Peers{1: "app1:7001", 2: "app2:7001", 3: "app3:7001"},
+			TLS: &replicated.TLS{CA: "certs/ca.pem", Cert: "certs/node-1.pem", Key: "certs/node-1.key"},
+		},
 	}, databases)
 	if err != nil {
 		log.Fatal(err)
