@@ -69,25 +69,29 @@ type inquiry struct {
 // Inquire requests the hashes of the results from index on. It returns the answers that
 // arrive within an election timeout. The nodes need not be known members.
 func (m *Monitor) Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID]Answer {
-	return m.finishInquiry(m.beginInquiry(ids, index, true), 0)
+	return m.finishInquiry(m.beginInquiry(ids, index, true), false)
 }
 
 // InquireCurrent is Inquire for the results that have led to the nodes' current states.
 // Those differ from the recorded ones after a change of the build.
 func (m *Monitor) InquireCurrent(ids []machine.NodeID, index uint64) map[machine.NodeID]Answer {
-	return m.finishInquiry(m.beginInquiry(ids, index, false), 0)
+	return m.finishInquiry(m.beginInquiry(ids, index, false), false)
 }
 
-// InquireLeader is Inquire for one node, but stops waiting once that leader has left.
+// InquireMembers is Inquire, but does not wait for members that have left.
+func (m *Monitor) InquireMembers(ids []machine.NodeID, index uint64) map[machine.NodeID]Answer {
+	return m.finishInquiry(m.beginInquiry(ids, index, true), true)
+}
+
+// InquireLeader is InquireMembers for one node.
 func (m *Monitor) InquireLeader(leader machine.NodeID, index uint64) (_ Answer, responded bool) {
-	q := m.beginInquiry([]machine.NodeID{leader}, index, true)
-	answer, responded := m.finishInquiry(q, leader)[leader]
+	answer, responded := m.InquireMembers([]machine.NodeID{leader}, index)[leader]
 	return answer, responded
 }
 
-// finishInquiry waits for the answers. If leader is not 0, its leaving ends the wait.
-func (m *Monitor) finishInquiry(q *inquiry, leader machine.NodeID) map[machine.NodeID]Answer {
-	m.awaitAnswers(q, leader)
+// finishInquiry waits for the answers. With mayLeave, it does not wait for nodes that have left.
+func (m *Monitor) finishInquiry(q *inquiry, mayLeave bool) map[machine.NodeID]Answer {
+	m.awaitAnswers(q, mayLeave)
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -112,16 +116,19 @@ func (m *Monitor) beginInquiry(ids []machine.NodeID, index uint64, recorded bool
 	return q
 }
 
-func (m *Monitor) awaitAnswers(q *inquiry, leader machine.NodeID) {
+func (m *Monitor) awaitAnswers(q *inquiry, mayLeave bool) {
 	timeout := m.rt.NewTimer(m.config.ElectionTimeout)
 	defer timeout.Stop()
 	for {
 		m.mu.Lock()
-		complete := len(q.answers) == len(q.serials)
+		silent := q.silent()
 		changed := m.changed.Next(m.rt)
 		v := m.config.View()
 		m.mu.Unlock()
-		if complete || leader != 0 && m.hasLeft(leader, v) {
+		if mayLeave {
+			silent = slices.DeleteFunc(silent, func(id machine.NodeID) bool { return m.hasLeft(id, v) })
+		}
+		if len(silent) == 0 {
 			return
 		}
 		select {
@@ -135,12 +142,23 @@ func (m *Monitor) awaitAnswers(q *inquiry, leader machine.NodeID) {
 	}
 }
 
-// hasLeft reports whether a leader has a successor, and is disconnected. During an election
+// silent returns the nodes that have not answered yet.
+func (q *inquiry) silent() (ids []machine.NodeID) {
+	for id := range q.serials {
+		if _, answered := q.answers[id]; !answered {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids) // for a simulation
+	return ids
+}
+
+// hasLeft reports whether a node is disconnected, while another one leads. During an election
 // there is no one else to ask. And if this node is the successor, a former leader that can
 // still respond is its only source.
-func (m *Monitor) hasLeft(leader machine.NodeID, v View) bool {
-	replaced := v.Leader != 0 && v.Leader != leader
-	return replaced && !m.config.Connections()[leader].Connected
+func (m *Monitor) hasLeft(id machine.NodeID, v View) bool {
+	anotherLeads := v.Leader != 0 && v.Leader != id
+	return anotherLeads && !m.config.Connections()[id].Connected
 }
 
 // receiveAnswer records a message if it is the response to an inquiry.

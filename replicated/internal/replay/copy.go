@@ -91,7 +91,7 @@ func (p *Peers) askVoters(j *Journal, index uint64) (last uint64, more bool) {
 	if len(voters) == 0 {
 		return index, false
 	}
-	answers := p.config.Inquirer.Inquire(voters, index)
+	answers := p.config.Inquirer.InquireMembers(voters, index)
 	last = index
 	for _, id := range voters {
 		answer := answers[id] // without one, there are no hashes

@@ -82,6 +82,7 @@ func (c command) findIn(a compare.Answer) finding {
 type Inquirer interface {
 	Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer
 	InquireCurrent(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer
+	InquireMembers(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer
 	InquireLeader(leader machine.NodeID, index uint64) (_ compare.Answer, responded bool)
 }
 

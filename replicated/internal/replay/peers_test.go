@@ -44,6 +44,10 @@ func (s scripted) InquireCurrent(ids []machine.NodeID, index uint64) map[machine
 	return s.Inquire(ids, index)
 }
 
+func (s scripted) InquireMembers(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer {
+	return s.Inquire(ids, index)
+}
+
 func (s scripted) InquireLeader(leader machine.NodeID, index uint64) (compare.Answer, bool) {
 	answer, responded := s.Inquire([]machine.NodeID{leader}, index)[leader]
 	return answer, responded
