@@ -129,7 +129,11 @@ func TestShutdownHandsLeadershipOverAfterTheWork(t *testing.T) {
 				err := leader.Shutdown(ctx)
 				require.WithinDuration(t, ends, time.Now(), 100*time.Millisecond)
 				require.WithinRange(t, <-successor, ends, ends.Add(3*time.Second))
-				require.NoError(t, err)
+				if test.cleanup > test.waits {
+					require.ErrorContains(t, err, "before the function of Lead had returned")
+				} else {
+					require.NoError(t, err)
+				}
 				require.ErrorIs(t, <-led, tenet.ErrClosed)
 			})
 		})
