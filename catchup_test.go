@@ -29,7 +29,7 @@ func TestAFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 				Folder: disk.Folder(), Network: network.Host(fmt.Sprint("n", id)),
 			})
 			require.NoError(t, err)
-			defer func() { require.NoError(t, store.Node().Close(t.Context())) }()
+			t.Cleanup(func() { require.NoError(t, store.Node().Close(background)) })
 			stores = append(stores, store)
 		}
 		time.Sleep(5 * time.Second) // the nodes create their cluster

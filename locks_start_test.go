@@ -70,13 +70,20 @@ func TestInitWaitsForEarlierHolders(t *testing.T) {
 					if withNames {
 						node = namedAs(node, "node1")
 					}
-					started := make(chan *tenet.Locks)
-					go func() { started <- startLockServer(t, node, lock.Config{}) }()
+					var server *tenet.Locks
+					started := make(chan error)
+					go func() {
+						var err error
+						server, err = tenet.StartLocks(t.Context(), node, lock.Config{})
+						started <- err
+					}()
 					_, err := tenet.Init(inTenSeconds(t), "node1:1", operator)
 					require.ErrorContains(t, err, "nothing was changed: the init must wait 1m0s")
 					_, err = tenet.Init(t.Context(), "node1:1", operator)
 					require.NoError(t, err)
-					return <-started
+					require.NoError(t, <-started)
+					t.Cleanup(func() { _ = server.Shutdown(background) }) // it may have stopped
+					return server
 				}
 				old := create()
 				conn, err := replicated.Dial(t.Context(), []string{"node1:1"}, replicated.ClientConfig{Network: network.Host("worker")})

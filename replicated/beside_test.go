@@ -146,7 +146,7 @@ func TestServicesWithFixedMembersRefuseANodeThatJoins(t *testing.T) {
 func TestConsensusRefusesAHostWhoseMembersChange(t *testing.T) {
 	h, err := host.Open(host.Config{ID: 1, Cluster: "tenet", Folder: disktest.New(1).Folder(), MembersChange: true})
 	require.NoError(t, err)
-	defer h.Close()
+	defer func() { require.NoError(t, h.Close()) }()
 	_, err = benor.Start(h, benor.Config{ID: 1})
 	require.ErrorContains(t, err, "MembersChange")
 	_, err = paxoscommit.Start(h, paxoscommit.Config{ID: 2})

@@ -71,7 +71,7 @@ func TestAClusterMovesToTLSWithoutDowntime(t *testing.T) {
 			config.TLS = clientTLS
 			client, err := replicated.Dial(ctx, []string{"host1:1", "host2:1", "host3:1"}, config)
 			require.NoError(t, err)
-			defer client.Close()
+			defer func() { require.NoError(t, client.Close()) }()
 			for i := range nodes {
 				s.close(nodes[i])
 				total++

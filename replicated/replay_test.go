@@ -380,7 +380,7 @@ func TestAPowerFailureBeforeADeployLosesNoCommand(t *testing.T) {
 		b.submit(1, 3)
 		b.killAll((*disktest.Disk).Crash)
 		startAllWith[jobWithoutTrace](b)
-		b.refuses(1)
+		require.ErrorContains(b.t, b.refuses(1), `unknown field "Trace"`)
 		b.stopAll()
 		startAllWith[firstJob](b)
 		b.allServe(3)

@@ -89,7 +89,7 @@ func writePEM(path, kind string, der []byte, mode fs.FileMode, place placement) 
 	if err != nil {
 		return err
 	}
-	defer os.Remove(file.Name()) // it fails after a rename
+	defer func() { _ = os.Remove(file.Name()) }() // it fails after a rename
 	err = pem.Encode(file, &pem.Block{Type: kind, Bytes: der})
 	if err := errors.Join(err, file.Chmod(mode), file.Sync(), file.Close()); err != nil {
 		return err

@@ -41,7 +41,7 @@ func (r rootUser) postWith(ctx context.Context, server machine.NodeID, path, tok
 	if err != nil {
 		return err
 	}
-	defer result.Body.Close()
+	defer func() { _ = result.Body.Close() }() // it was only read
 	body, err := io.ReadAll(result.Body)
 	if err != nil || result.StatusCode != http.StatusOK {
 		return errors.Join(err, fmt.Errorf("%s: %s: %s", path, result.Status, body))

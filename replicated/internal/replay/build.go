@@ -38,7 +38,7 @@ var executableChecksum = sync.OnceValues(func() (uint32, error) {
 	if err != nil {
 		return 0, err
 	}
-	defer executable.Close()
+	defer func() { _ = executable.Close() }() // it was only read
 	sum := crc32.New(castagnoli)
 	_, err = io.Copy(sum, executable)
 	return sum.Sum32(), err
