@@ -8,7 +8,7 @@ require (
 	github.com/jmoiron/sqlx v1.4.0
 	github.com/lib/pq v1.12.3
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270109213542-a614a6907a44
+	github.com/tenet-go/tenet v0.0.0-20270109214514-1a668bed1dac
 	go.uber.org/goleak v1.3.0
 	gorm.io/driver/postgres v1.6.3
 	gorm.io/gorm v1.31.2
