@@ -144,7 +144,7 @@ func TestTheFunctionOfLeadMayShutItsNodeDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		leader, _ := startThreeLockNodes(t)
 		err := leader.Node().Lead(t.Context(), func(context.Context, *replicated.Term) error {
-			assert.NoError(t, leader.Shutdown(background))
+			assert.ErrorContains(t, leader.Shutdown(background), "before the function of Lead had returned")
 			return nil
 		})
 		require.ErrorIs(t, err, tenet.ErrClosed)

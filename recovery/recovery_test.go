@@ -41,7 +41,8 @@ func TestANodeReturnsAfterTheLogWasCut(t *testing.T) {
 			c.load(old%3+1, strings.Repeat("x", 4000), 5, 20) // several files of the log
 			c.Start(old)
 			c.await(c.whole)
-			require.Positive(t, c.status(old).Snapshot, s)
+			// whole concerns only the log. The node may apply it, and store a snapshot, a moment later.
+			c.await(func() bool { return c.status(old).Snapshot > 0 })
 			c.Crash(c.Leader())
 			require.Equal(t, "102", c.do(old, "x"), s)
 		})

@@ -25,7 +25,7 @@ func TestAuthClosesAPeerPortWithoutCertificates(t *testing.T) {
 		address := c.follower.config.Node.Peers[c.follower.config.Node.ID]
 		stranger := replicated.ClientConfig{Network: c.net.Host("client")}
 		earlier := must(replicated.Dial(ctx, []string{address}, stranger))
-		defer earlier.Close()
+		defer func() { require.NoError(t, earlier.Close()) }()
 		keys := kv.In[string](client.New(earlier), "")
 		must(keys.Put(ctx, "secret", "value"))
 
@@ -68,7 +68,7 @@ func TestAMemberThatIsBehindServesNoKeyOnItsPeerPort(t *testing.T) {
 	behind := c.configs[2].Node
 	require.NoError(t, c.try(2))
 	stranger := must(replicated.Dial(ctx, []string{behind.Peers[behind.ID]}, replicated.ClientConfig{Network: c.net.Host("client")}))
-	defer stranger.Close()
+	defer func() { require.NoError(t, stranger.Close()) }()
 	read := make(chan error, 1)
 	limited := within(t, time.Minute)
 	go func() {
