@@ -67,7 +67,7 @@ delete the old one first. See docs/operate/certificates.md.`,
 
 func checkHosts(hosts []string, requests []authority.Request) error {
 	if len(hosts) > 0 && !slices.ContainsFunc(requests, authority.Request.IsServer) {
-		return errors.New("--host is only for the certificates of nodes, and no argument is one: remove it")
+		return errors.New("--host is only for the certificates of nodes, and no argument is one: leave the flag out")
 	}
 	for _, host := range hosts {
 		if err := authority.CheckHost(host); err != nil {

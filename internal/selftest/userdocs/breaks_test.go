@@ -33,6 +33,8 @@ var goneNames = []string{
 var programEdits = []edit{
 	// It is the default.
 	{files: "replicated/example_naming_test.go", old: ", Roles: true}", new: "}"},
+	// A replay is always checked.
+	{files: "replicated/upgrade_steps_test.go", old: "{ c.StrictReplay = true }", new: "{}"},
 }
 
 // scriptEdits do the same to the "sh run" blocks of a page. For example:
