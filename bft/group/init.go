@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/internal/fileerr"
 )
 
-// Other services ask their members whether they are empty. Here, no member is believed, and
+// Other services ask their members whether they are empty. Here, no member is trusted, and
 // each may have an operator of its own. So each operator prepares one directory.
 
 // initMark is a subdirectory that lets one start use an empty data directory.
