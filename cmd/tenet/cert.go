@@ -60,7 +60,7 @@ delete the old one first. See docs/operate/certificates.md.`,
 	flags := command.Flags()
 	flags.StringVar(&dir, "dir", "certs", "`directory` of the CA and the certificates")
 	flags.StringVar(&cluster, "cluster", "tenet", "cluster `name`")
-	flags.StringSliceVar(&hosts, "host", nil, "DNS `names` and IP addresses for the certificates of nodes; only the clients of tenet-kv check them")
+	flags.StringSliceVar(&hosts, "host", nil, "DNS `names` and IP addresses for the certificates of nodes; only clients of the etcd API check them")
 	flags.IntVar(&days, "days", 365, "lifetime of the certificates")
 	return command
 }

@@ -109,7 +109,7 @@ var printedBy = map[string][]string{
 	"detector/quality/":                {"detector"},
 	"explore/evidence/rules.go":        {"verify"},
 	"faulttest/checker.go":             {"history check"},
-	"internal/creation/rule.go":        {"node"},
+	"internal/creation/":               {"node"},
 	"internal/table/number.go":         {"detector", "scale"},
 	"internal/table/time.go":           readers,
 	"internal/unblock/files.go":        {"kv"}, // they name the flags of the node that is unblocked
