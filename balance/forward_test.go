@@ -46,7 +46,7 @@ func TestTunnelsKeepTheHostHeader(t *testing.T) {
 	} {
 		transport := &Transport{Proxy: http.ProxyURL(&url.URL{Scheme: c.proxy})}
 		req := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://service.invalid/", http.NoBody)
-		out, err := transport.route(req, &exchange{ctx: t.Context(), backend: &Backend{Address: c.backend}}) // nothing is sent
+		out, err := transport.route(t.Context(), req, &exchange{ctx: t.Context(), backend: &Backend{Address: c.backend}}) // nothing is sent
 		require.NoError(t, err)
 		require.Equal(t, c.host, out.Host, c)
 	}

@@ -34,8 +34,9 @@ var errResponse = errors.New("balance: the response counts as a failure")
 // If Base cannot connect to a backend, the request goes to another one, within
 // the pool's budget (see Config.RetryPercent). That includes a request that Base
 // itself tries to send again, as net/http does with a GET whose keep-alive
-// connection breaks. Other requests are repeated only if Retry says so. Under
-// Rendezvous and Maglev, no request goes to a second backend.
+// connection breaks. A request that an HTTP/2 server refuses moves too. Other
+// requests are repeated only if Retry says so. Under Rendezvous and Maglev, no
+// request goes to a second backend.
 //
 // A panic in Base, Proxy, Key, Failed or Retry continues in the caller, and the
 // request no longer counts as open.
@@ -69,7 +70,7 @@ type call struct {
 	req        *http.Request
 	stream     *stream   // the request's body, unless it has none or a GetBody
 	x          *exchange // the latest attempt
-	tried      []string  // the addresses of the earlier ones
+	tried      []string  // the addresses of all attempts
 	deliveries int       // attempts that may have reached their backends
 }
 
@@ -104,6 +105,11 @@ func (t *Transport) attempts(c *call) (*http.Response, error) {
 	}
 	for {
 		x := c.x
+		if x.backend != nil {
+			c.tried = append(c.tried, x.backend.Address)
+		}
+		tried := c.tried
+		x.progress.canMove = func() bool { return t.Pool.canRetry(tried) }
 		err := t.send(c.req, x)
 		if !t.shouldRetry(c, x, err) {
 			return x.resp, err
@@ -123,8 +129,11 @@ func (t *Transport) attempts(c *call) (*http.Response, error) {
 
 // send makes one attempt. If it returns nil, x has the response.
 func (t *Transport) send(req *http.Request, x *exchange) error {
-	out, err := t.route(req, x)
+	ctx, interrupt := context.WithCancelCause(x.ctx)
+	x.progress.interrupt = interrupt
+	out, err := t.route(ctx, req, x)
 	if err != nil {
+		x.release()
 		if x.body != nil {
 			_ = x.body.Close() // a RoundTripper always does
 		}
@@ -134,8 +143,9 @@ func (t *Transport) send(req *http.Request, x *exchange) error {
 	x.stop = context.AfterFunc(x.ctx, func() { x.done(x.ctx.Err()) })
 	resp, err := t.base().RoundTrip(out)
 	if err != nil {
-		x.delivery = x.progress.delivery(err)
+		x.delivery, err = x.progress.explain(err)
 		x.end(err)
+		x.release()
 		return err
 	}
 	x.resp = resp
@@ -144,20 +154,20 @@ func (t *Transport) send(req *http.Request, x *exchange) error {
 		x.end(errResponse)
 	case resp.StatusCode >= http.StatusBadRequest:
 		x.isDeclined.Store(true)
-		x.awaitBody()
 	default:
 		x.isSuccess = true
-		x.awaitBody()
 	}
+	x.awaitBody()
 	return nil
 }
 
-// awaitBody lets the body of the response end the request. Without a body, it
-// ends the request at once.
+// awaitBody lets the body of the response end the request, unless that has failed.
+// Without a body, it ends the request at once.
 func (x *exchange) awaitBody() {
 	switch resp := x.resp; {
 	case resp.Body == nil, resp.Body == http.NoBody:
 		x.end(nil)
+		x.release()
 	case resp.StatusCode == http.StatusSwitchingProtocols:
 		resp.Body = x.upgraded(resp.Body)
 	default:
@@ -166,7 +176,7 @@ func (x *exchange) awaitBody() {
 }
 
 // route returns a copy of the request that goes to the backend of an attempt.
-func (t *Transport) route(req *http.Request, x *exchange) (*http.Request, error) {
+func (t *Transport) route(ctx context.Context, req *http.Request, x *exchange) (*http.Request, error) {
 	if x.backend == nil {
 		return nil, ErrNoBackends
 	}
@@ -182,7 +192,7 @@ func (t *Transport) route(req *http.Request, x *exchange) (*http.Request, error)
 		x.delivery = notSent
 		return nil, err
 	}
-	out := req.WithContext(httptrace.WithClientTrace(x.ctx, x.progress.trace()))
+	out := req.WithContext(httptrace.WithClientTrace(ctx, x.progress.trace()))
 	out.Body = x.body
 	out.Host, out.URL = cmp.Or(req.Host, req.URL.Host), new(*req.URL)
 	out.URL.Scheme, out.URL.Host = to.Scheme, to.Host
@@ -301,6 +311,15 @@ func (x *exchange) abandon() {
 		x.stop()
 	}
 	x.discard()
+	x.release()
+}
+
+// release frees the context that Base has, which would otherwise last as long as
+// the caller's.
+func (x *exchange) release() {
+	if x.progress.interrupt != nil {
+		x.progress.interrupt(nil)
+	}
 }
 
 // discard closes the response, which no one will read.
@@ -335,6 +354,7 @@ func (d download) Read(p []byte) (int, error) {
 }
 
 func (d download) Close() error {
+	defer d.x.release()
 	d.x.end(nil)
 	return d.ReadCloser.Close()
 }

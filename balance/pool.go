@@ -116,6 +116,12 @@ func (p *Pool) retry(tried []string, r *request) *Backend {
 	return r.ticket.Backend
 }
 
+func (p *Pool) canRetry(tried []string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.table.CanRetry(p.now(), tried)
+}
+
 func (r *request) done(err error) {
 	outcome := choose.Failed
 	switch {

@@ -2,14 +2,8 @@ package balance
 
 import (
 	"context"
-	"errors"
 	"io"
-	"net"
 	"net/http"
-	"net/http/httptrace"
-	"strings"
-	"sync/atomic"
-	"syscall"
 )
 
 // RetryIdempotent is a function for [Transport.Retry]. It repeats an idempotent
@@ -42,79 +36,6 @@ func isIdempotent(req *http.Request) bool {
 // request that crashes its backend would crash them all.
 const maxDeliveries = 2
 
-// delivery is what is known of a request after an attempt.
-type delivery int
-
-const (
-	// maybeSent means that the backend may have executed the request.
-	maybeSent delivery = iota
-	// notSent means that the backend has certainly not processed it.
-	notSent
-	// notResent means that Base lost a connection, chose to send the request
-	// again, and could not. net/http does that if a backend closes a keep-alive
-	// connection, with a GET or with a request that was not processed.
-	notResent
-)
-
-// progress records how far Base got with a request. The hooks may run on any
-// goroutine.
-type progress struct {
-	isConnecting, hasConnected, hasResponse atomic.Bool
-}
-
-func (p *progress) trace() *httptrace.ClientTrace {
-	return &httptrace.ClientTrace{
-		GetConn: func(string) { p.isConnecting.Store(true) },
-		GotConn: func(httptrace.GotConnInfo) {
-			p.isConnecting.Store(false)
-			p.hasConnected.Store(true)
-		},
-		GotFirstResponseByte: func() { p.hasResponse.Store(true) },
-	}
-}
-
-// delivery interprets an error of Base. Anything but maybeSent needs positive
-// evidence: a Base that reports nothing may have sent the request.
-func (p *progress) delivery(err error) delivery {
-	isConnecting, hasConnected := p.isConnecting.Load(), p.hasConnected.Load()
-	switch {
-	case p.hasResponse.Load(): // the error is of a later request, as after a redirect
-		return maybeSent
-	case isClosedWhileIdle(err), isRefusedStream(err):
-		return notSent
-	case isConnecting && hasConnected:
-		return notResent
-	case isConnecting:
-		return notSent
-	case !hasConnected && isDialError(err): // of a Base that calls no hooks
-		return notSent
-	}
-	return maybeSent
-}
-
-func isDialError(err error) bool {
-	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
-		return true
-	}
-	return errors.Is(err, syscall.ECONNREFUSED)
-}
-
-// isClosedWhileIdle recognizes an error that net/http does not export. It means
-// that net/http had closed the connection before it began to write the request.
-func isClosedWhileIdle(err error) bool { return err.Error() == "http: server closed idle connection" }
-
-// isRefusedStream recognizes another one. It means that an HTTP/2 server has not
-// processed the request (RFC 9113, §8.7), and that only the lack of a GetBody kept
-// net/http from sending it again.
-func isRefusedStream(err error) bool {
-	cause, found := strings.CutPrefix(err.Error(), "http2: Transport: cannot retry err")
-	if !found {
-		return false
-	}
-	// The cause can also be a PROTOCOL_ERROR, which may follow the execution.
-	return strings.Contains(cause, "REFUSED_STREAM") || strings.Contains(cause, "graceful shutdown GOAWAY")
-}
-
 // shouldRetry reports whether a request goes to another backend after an attempt.
 func (t *Transport) shouldRetry(c *call, x *exchange, err error) bool {
 	if x.backend == nil || x.ctx.Err() != nil {
@@ -136,7 +57,6 @@ func (t *Transport) shouldRetry(c *call, x *exchange, err error) bool {
 // nextAttempt returns an attempt at another backend. It returns nil if the pool
 // allows none, or if the body cannot be read again.
 func (t *Transport) nextAttempt(c *call) *exchange {
-	c.tried = append(c.tried, c.x.backend.Address)
 	next := &exchange{ctx: c.x.ctx}
 	next.backend = t.Pool.retry(c.tried, &next.request)
 	if next.backend == nil {

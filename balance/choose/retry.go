@@ -26,11 +26,7 @@ const (
 //
 // Retry takes linear time, and is the same for all other policies.
 func (t *Table) Retry(now time.Duration, tried []string) Ticket {
-	t.Advance(now)
-	if !t.mayRetry() || len(tried) >= maxAttempts {
-		return Ticket{}
-	}
-	i, found := t.substitute(tried)
+	i, found := t.retryPlace(now, tried)
 	if !found {
 		return Ticket{}
 	}
@@ -41,6 +37,20 @@ func (t *Table) Retry(now time.Duration, tried []string) Ticket {
 	}
 	t.rebid(i)
 	return Ticket{Backend: m.backend, place: i, admission: m.admission, began: now, isRetry: true}
+}
+
+// CanRetry reports whether Retry would find a backend, and takes no ticket.
+func (t *Table) CanRetry(now time.Duration, tried []string) bool {
+	_, found := t.retryPlace(now, tried)
+	return found
+}
+
+func (t *Table) retryPlace(now time.Duration, tried []string) (place int, found bool) {
+	t.Advance(now)
+	if !t.mayRetry() || len(tried) >= maxAttempts {
+		return 0, false
+	}
+	return t.substitute(tried)
 }
 
 func (t *Table) mayRetry() bool {

@@ -44,8 +44,9 @@ type Resolver struct {
 }
 
 // NewClient is grpc.NewClient for the servers of a service. It balances by round
-// robin, unless the options have [With]. With TLS, the certificates of the servers
-// must be valid for the service's name, or for that of grpc.WithAuthority.
+// robin, unless the options have [With], or a default service config that selects
+// a balancer. With TLS, the certificates of the servers must be valid for the
+// service's name, or for that of grpc.WithAuthority.
 func (r Resolver) NewClient(service string, options ...grpc.DialOption) (*grpc.ClientConn, error) {
 	// gRPC would report a mistake only at the first call.
 	if err := r.check(service); err != nil {
@@ -58,7 +59,7 @@ func (r Resolver) NewClient(service string, options ...grpc.DialOption) (*grpc.C
 		grpc.WithIdleTimeout(0),
 	}
 	target := url.URL{Scheme: r.Scheme(), Path: "/" + service}
-	return grpc.NewClient(target.String(), append(defaults, options...)...)
+	return grpc.NewClient(target.String(), keepBalancer(append(defaults, options...))...)
 }
 
 func (r Resolver) check(service string) error {

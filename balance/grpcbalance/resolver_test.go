@@ -142,6 +142,30 @@ func TestAClientNeedsOnlyTheServicesName(t *testing.T) {
 	})
 }
 
+func TestAServiceConfigWithoutABalancerKeepsTheEarlierOne(t *testing.T) {
+	const timeout = `{"methodConfig": [{"name": [{}], "timeout": "7s"}]}`
+	withRegistry(t, func(s *registrySite) {
+		s.serve("api/a", balance.Backend{Address: "a", Weight: 3}, nil)
+		s.serve("api/b", balance.Backend{Address: "b"}, nil)
+
+		conn := s.client(s.resolver(), "api", grpc.WithDefaultServiceConfig(timeout))
+		s.expect(time.Second, conn, map[string]int{"a": 6, "b": 6})
+		require.Equal(s, 7*time.Second, *conn.GetMethodConfig("/test/Name").Timeout, "the rest of the config applies")
+
+		weighted := With(balance.Config{Policy: balance.WeightedRoundRobin})
+		conn = s.client(s.resolver(), "api", weighted, grpc.WithDefaultServiceConfig("{}"))
+		s.expect(time.Second, conn, map[string]int{"a": 9, "b": 3})
+
+		for _, chosen := range []string{`{"loadBalancingPolicy": "pick_first"}`, `{"loadBalancingConfig": [{"pick_first": {}}]}`} {
+			conn = s.client(s.resolver(), "api", grpc.WithDefaultServiceConfig(chosen))
+			s.expect(time.Second, conn, map[string]int{"a": 12})
+		}
+
+		_, err := s.resolver().NewClient("api", plain, grpc.WithDefaultServiceConfig("{"))
+		require.ErrorContains(s, err, "service config is invalid")
+	})
+}
+
 func TestAClientKeepsExpiredServersOnlyWithAProbe(t *testing.T) {
 	withRegistry(t, func(s *registrySite) {
 		stopping := health.NewServer()
