@@ -58,7 +58,7 @@ type httpClientKey struct{}
 func httpClientOf(ctx context.Context) *httpClient { return ctx.Value(httpClientKey{}).(*httpClient) }
 
 // newHTTP returns the server of the JSON gateway, health checks and metrics.
-func (s *Server) newHTTP() *http.Server {
+func (s *Server) newRoutes() http.Handler {
 	mux := http.NewServeMux()
 	s.handleHealth(mux)
 	mux.Handle("GET /metrics", s.metrics.handler())
@@ -71,13 +71,17 @@ func (s *Server) newHTTP() *http.Server {
 		mux.Handle("/debug/", exceptOnMetricsPorts(s.forAdministrators(debug)))
 	}
 	mux.Handle("POST /tenet/finalize", exceptOnMetricsPorts(s.forAdministrators(http.HandlerFunc(s.serveFinalize))))
+	return mux
+}
+
+func (s *Server) newHTTP(routes http.Handler) *http.Server {
 	var clients sync.Map // net.Conn to *httpClient
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
 	protocols.SetUnencryptedHTTP2(true) // route has done the TLS handshake
 	return &http.Server{
 		Protocols: &protocols,
-		Handler:   s.config.HTTP.guard(mux), MaxHeaderBytes: 64 << 10, IdleTimeout: 10 * time.Minute,
+		Handler:   s.config.HTTP.guard(routes), MaxHeaderBytes: 64 << 10, IdleTimeout: 10 * time.Minute,
 		ReadTimeout: requestTimeout, WriteTimeout: requestTimeout + 2*s.config.Node.ElectionTimeout, // a probe may wait for a quorum
 		ErrorLog: slog.NewLogLogger(s.config.Node.Logger.Handler(), slog.LevelWarn),
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {

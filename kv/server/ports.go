@@ -122,6 +122,12 @@ func removeStaleSocket(path string) {
 	}
 }
 
+func (s *Server) acceptAll(ports []clientPort) {
+	for _, p := range ports {
+		s.background.Go(func() { s.accept(p) })
+	}
+}
+
 // accept routes the connections of a port until the server stops.
 func (s *Server) accept(p clientPort) {
 	defer p.Close()

@@ -51,9 +51,12 @@ type Server struct {
 	// updating is held by the one call of updateMetadata that runs.
 	updating chan struct{}
 	http     *http.Server
-	keyring  *keyring
-	metrics  metrics
-	conns    connLimit
+	// routes is set when started is closed, at the end of a start that succeeds.
+	routes  http.Handler
+	started chan struct{}
+	keyring *keyring
+	metrics metrics
+	conns   connLimit
 	// grpcConns and httpConns receive the connections of all client ports.
 	grpcConns, httpConns *handoff
 	// reconfiguring has an element during a membership change, and raising is
@@ -85,7 +88,8 @@ type Server struct {
 
 // Start starts a server and returns once it accepts connections, without
 // waiting for a leader. A named node without data first waits until it has
-// founded or found its cluster. ctx applies only to startup.
+// founded or found its cluster. ctx applies only to startup. Meanwhile, the ports
+// that Start has opened answer health checks.
 func Start(ctx context.Context, c Config) (*Server, error) {
 	return startWith(ctx, c, (*Server).startNode)
 }
@@ -136,14 +140,21 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	if err != nil {
 		return nil, fmt.Errorf("kv server: %w", fileerr.Explain(err))
 	}
+	s.running, s.stop = context.WithCancelCause(context.Background())
+	// Only closing a listener ends its Accept, and the caller's is ours only once Start succeeds.
+	late, early := ports[:0], ports
+	if given != nil {
+		late, early = ports[:1], ports[1:]
+	}
+	s.answerProbes(early)
 	if err := startNode(s, ctx); err != nil {
+		s.abandonStart()
 		return nil, err
 	}
 	s.store = client.New(s.service.At(s.node))
 	identity, _ := s.node.Status() // these fields are always set
 	s.config.Node.ID, s.cluster = identity.ID, deriveClusterID(identity, legacy)
 	s.origin = identity.Origin
-	s.running, s.stop = context.WithCancelCause(context.Background())
 	s.budget = newBudget(c.ClientMemory, c.Node.Logger)
 	s.grpc = grpc.NewServer(append(c.options(), s.budget.codec(), grpc.Creds(greeted{insecure.NewCredentials()}),
 		grpc.ChainUnaryInterceptor(s.metrics.unary, s.unary), grpc.ChainStreamInterceptor(s.metrics.streaming, s.streaming))...)
@@ -174,22 +185,26 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	if ring.shared {
 		s.background.Go(func() { s.followMetadata(s.running, s.stopIfAuthEnabled) })
 	}
-	s.serve(ports)
+	s.warnOfOpenPorts(ports)
+	s.serve(late)
 	return s, nil
 }
 
-// serve starts to accept clients.
+// serve starts to serve clients, at these ports and at those of answerProbes.
 func (s *Server) serve(ports []clientPort) {
 	s.metrics.register(s)
-	s.http, s.grpcConns, s.httpConns = s.newHTTP(), newHandoff(s.Addr()), newHandoff(s.Addr())
+	s.routes = s.newRoutes()
+	close(s.started)
 	// A handoff fails only when Close has closed it.
 	s.background.Go(func() { _ = s.grpc.Serve(s.budget.listen(s.grpcConns)) })
-	s.background.Go(func() { _ = s.http.Serve(s.httpConns) })
+	s.acceptAll(ports)
+}
+
+func (s *Server) warnOfOpenPorts(ports []clientPort) {
 	for _, p := range ports {
 		if at, is := p.Addr().(*net.TCPAddr); is && !at.IP.IsLoopback() && p.serves != OnlyMetrics && (!p.secure || s.config.TLS.CA == "") {
 			s.config.Node.Logger.Warn("clients need no certificate, so without Auth they can read and write all keys", "address", at.String())
 		}
-		s.background.Go(func() { s.accept(p) })
 	}
 }
 

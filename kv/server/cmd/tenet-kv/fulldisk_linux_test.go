@@ -41,33 +41,35 @@ type fullDiskStory struct {
 }
 
 // Run it with -v for the figures of docs/etcd/storage.md. Without TENET_FULL, only one of
-// the four cases runs.
+// the eight cases runs.
 func TestRealDisksFillAndAreFreed(t *testing.T) {
-	for _, program := range []string{"tenet-kv", "StartKV"} {
-		for _, disks := range []string{"all", "leader"} {
-			t.Run(program+"/"+disks, func(t *testing.T) {
-				if program != "tenet-kv" || disks != "all" {
-					sample.Deep(t)
-				}
-				if !mayMount(t) {
-					return
-				}
-				s := startFullDiskStory(t, program == "StartKV")
-				if disks == "all" {
-					s.fillAll()
-				} else {
-					s.fillLeader()
-				}
-				s.finish()
-			})
+	for _, kind := range []string{"ext4", "xfs"} {
+		for _, program := range []string{"tenet-kv", "StartKV"} {
+			for _, disks := range []string{"all", "leader"} {
+				t.Run(kind+"/"+program+"/"+disks, func(t *testing.T) {
+					if kind != "ext4" || program != "tenet-kv" || disks != "all" {
+						sample.Deep(t)
+					}
+					if !mayMount(t) {
+						return
+					}
+					s := startFullDiskStory(t, kind, program == "StartKV")
+					if disks == "all" {
+						s.fillAll()
+					} else {
+						s.fillLeader()
+					}
+					s.finish()
+				})
+			}
 		}
 	}
 }
 
-func startFullDiskStory(t *testing.T, library bool) *fullDiskStory {
+func startFullDiskStory(t *testing.T, kind string, library bool) *fullDiskStory {
 	s := &fullDiskStory{t: t, library: library}
 	for range 3 {
-		s.volumes = append(s.volumes, newVolume(t))
+		s.volumes = append(s.volumes, newVolume(t, kind))
 	}
 	s.nodes = planNamed(t, 3, 4)
 	for i, n := range s.nodes {

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"crypto/rand"
 	"errors"
 	"flag"
 	"io"
@@ -46,18 +47,20 @@ func mayMount(t *testing.T) bool {
 	return false
 }
 
-// volume is a small ext4 file system.
+// volume is a small file system.
 type volume struct {
-	t   *testing.T
-	dir string
+	t    *testing.T
+	dir  string
+	kind string
 }
 
-func newVolume(t *testing.T) volume {
-	v := volume{t, t.TempDir()}
+// newVolume takes the kind of file system: ext4 or xfs.
+func newVolume(t *testing.T, kind string) volume {
+	v := volume{t, t.TempDir(), kind}
 	image := filepath.Join(t.TempDir(), "image")
-	for _, args := range [][]string{{"mkfs.ext4", "-q", image, "1G"}, {"mount", "-o", "loop", image, v.dir}} {
+	for _, args := range [][]string{{"truncate", "-s", "1G", image}, {"mkfs." + kind, "-q", image}, {"mount", "-o", "loop", image, v.dir}} {
 		if out, err := exec.Command(args[0], args[1:]...).CombinedOutput(); err != nil {
-			t.Skipf("%s: %v: %s; the test needs e2fsprogs and loop devices", args[0], err, out)
+			t.Skipf("%s: %v: %s; the test needs e2fsprogs, xfsprogs and loop devices", args[0], err, out)
 		}
 	}
 	t.Cleanup(func() { require.NoError(t, syscall.Unmount(v.dir, syscall.MNT_DETACH)) })
@@ -79,6 +82,10 @@ func (v volume) fill() (free func()) {
 			case !errors.Is(err, syscall.EINTR):
 				step /= 8
 			}
+		}
+		// XFS still has the free inodes of its last chunk.
+		for isFree := v.kind == "xfs"; isFree; {
+			isFree = os.WriteFile(filepath.Join(v.dir, "filler-"+rand.Text()), nil, 0o600) == nil
 		}
 	}
 	grow()

@@ -123,6 +123,8 @@ func TestARestartLeavesTheCacheEmpty(t *testing.T) {
 	db, state, err = Open(options)
 	require.NoError(t, err)
 	require.Less(t, db.Cached(), int64(keys*valueSize/4))
+	// A compaction that ended after the read would drop the blocks of its tables from the cache.
+	require.NoError(t, db.pebble.Compact(t.Context(), []byte{0}, []byte{0xff}, false))
 	require.Len(t, state.Get(kv.Get(kv.Prefix(""))).Results[0].Pairs, keys)
 	require.Greater(t, db.Cached(), int64(keys*valueSize), "requests can use the cache")
 	require.NoError(t, db.Close())

@@ -7,6 +7,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
+const markerPrefix = "marker."
+
 // markerFS syncs the directory before and after Pebble creates a marker, which is
 // an empty file whose name says which manifest or format is current.
 //
@@ -16,7 +18,7 @@ import (
 type markerFS struct{ blobFS }
 
 func (fs markerFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	if !strings.HasPrefix(fs.PathBase(name), "marker.") {
+	if !strings.HasPrefix(fs.PathBase(name), markerPrefix) {
 		return fs.blobFS.Create(name, category)
 	}
 	dir, err := fs.retry(func() (vfs.File, error) { return fs.OpenDir(fs.PathDir(name)) })

@@ -16,7 +16,7 @@ import (
 
 // isMetadata reports whether a file is one without which Pebble cannot continue.
 func isMetadata(base string) bool {
-	for _, prefix := range []string{"MANIFEST-", "marker.", "temporary."} {
+	for _, prefix := range []string{"MANIFEST-", markerPrefix, "temporary."} {
 		if strings.HasPrefix(base, prefix) {
 			return true
 		}

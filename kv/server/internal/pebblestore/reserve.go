@@ -17,6 +17,8 @@ import (
 // Each Open writes a manifest and a file of options. This file keeps disk space for those
 // two in spare files. On a full disk, the files that they replace become the next spares.
 // Files are renamed and not removed, because whatever fills the disk would take freed space.
+//
+// Open also moves a marker. That is empty, but a full XFS has no room even for an inode.
 
 // spare is a file that holds the space for Pebble's next file of one kind. It is either
 // empty, with preallocated space, or a recycled file.
@@ -34,13 +36,19 @@ var (
 	spares        = []spare{manifestSpare, {"RESERVE-OPTIONS", "temporary.", "OPTIONS-", '\n'}}
 )
 
+// markerSpare is an empty file. Its name is as long as a marker's, so that the directory
+// has room for either.
+const markerSpare = "RESERVE-FOR-THE-NEXT-MARKER-OF-THE-MANIFEST"
+
 // blankStep is how many bytes of a recycled file are overwritten at once.
 const blankStep = 64 << 10
 
 func (db *DB) pathOf(base string) string { return db.options.FS.PathJoin(db.options.Dir, base) }
 
-func (db *DB) has(s spare) bool {
-	_, err := db.options.FS.Stat(db.pathOf(s.name))
+func (db *DB) has(s spare) bool { return db.exists(s.name) }
+
+func (db *DB) exists(base string) bool {
+	_, err := db.options.FS.Stat(db.pathOf(base))
 	return err == nil
 }
 
@@ -74,7 +82,27 @@ func (db *DB) keepReserve() error {
 		}
 		errs = append(errs, err)
 	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, db.allocateMarker())...)
+}
+
+func (db *DB) needsMarkerSpare() bool { return db.options.Reserve > 0 && !db.exists(markerSpare) }
+
+func (db *DB) allocateMarker() error {
+	if !db.needsMarkerSpare() {
+		return nil
+	}
+	file, err := db.options.FS.Create(db.pathOf(markerSpare), vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return err
+	}
+	return file.Close()
+}
+
+// recycleMarker turns an obsolete marker into the spare, and reports whether it has.
+func (db *DB) recycleMarker(name string) bool {
+	db.reserving.Lock()
+	defer db.reserving.Unlock()
+	return db.needsMarkerSpare() && db.options.FS.Rename(name, db.pathOf(markerSpare)) == nil
 }
 
 // allocate creates an empty spare.
@@ -163,12 +191,18 @@ func (db *DB) createFromSpare(name string, category vfs.DiskWriteCategory) (vfs.
 			return fs.ReuseForWrite(db.pathOf(s.name), name, category)
 		}
 	}
+	if strings.HasPrefix(fs.PathBase(name), markerPrefix) && db.exists(markerSpare) {
+		return fs.ReuseForWrite(db.pathOf(markerSpare), name, category)
+	}
 	return fs.Create(name, category)
 }
 
-// Remove first offers an obsolete manifest or file of options to the reserve. If that takes
-// it, Pebble ignores the error about the missing file.
+// Remove first offers an obsolete marker, manifest or file of options to the reserve. If that
+// takes it, Pebble ignores the error about the missing file.
 func (fs retryingFS) Remove(name string) error {
+	if strings.HasPrefix(fs.PathBase(name), markerPrefix) && fs.db.recycleMarker(name) {
+		return nil
+	}
 	for _, s := range spares {
 		if strings.HasPrefix(fs.PathBase(name), s.kept) {
 			_ = fs.db.keepReserve() // the next flush tries again
@@ -178,7 +212,7 @@ func (fs retryingFS) Remove(name string) error {
 }
 
 // Lock makes Open fail early if the disk has no room for metadata. Later, Open could only
-// wait, and the server has no port yet that would report it.
+// wait.
 func (fs retryingFS) Lock(name string) (io.Closer, error) {
 	lock, err := fs.FS.Lock(name)
 	if err != nil {

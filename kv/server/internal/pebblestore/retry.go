@@ -3,6 +3,7 @@ package pebblestore
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -131,6 +132,8 @@ func (db *DB) describe(err error) error {
 	switch {
 	case !shortage.Is(err):
 		return fmt.Errorf("the store cannot write to the disk of %s: %w", dir, err)
+	case !db.opened.Load():
+		return fmt.Errorf("the store cannot write to the disk of %s: %w; its start waits until you %s", dir, err, shortage.Remedy(err))
 	case db.shortage(refuseAfter) == nil:
 		return fmt.Errorf("the store cannot write to the disk of %s: %w; it may soon refuse writes: %s", dir, err, shortage.Remedy(err))
 	}
@@ -166,6 +169,10 @@ func (fs retryingFS) Unwrap() vfs.FS { return fs.FS }
 func (fs retryingFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	if isMetadata(fs.PathBase(name)) {
 		return fs.db.createMetadata(name, category)
+	}
+	// Each Open creates a write-ahead log, although that is disabled. A full disk may refuse the file.
+	if strings.HasSuffix(name, ".log") {
+		return vfs.NewMem().Create("unused", category)
 	}
 	fs.db.retries.backOff()
 	file, err := fs.retry(func() (vfs.File, error) { return fs.FS.Create(name, category) })

@@ -96,8 +96,8 @@ func TestTheStoreOpensAgainAndAgainOnAFullDisk(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				disk := sparingDisk{copiesOnWrite: copiesOnWrite}
 				disk.fullDisk = newFullDisk(func(op errorfs.Op) bool {
-					allocates := op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFilePreallocate
-					return allocates && !strings.HasSuffix(op.Path, ".log")
+					// As on XFS, even an empty file needs space.
+					return op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFilePreallocate || op.Kind == errorfs.OpCreate
 				})
 				cache := int64(1 << 40) // it shrinks, and so does the file with the options
 				restart := func(use func(*DB, *kv.State)) error {
