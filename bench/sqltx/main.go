@@ -42,7 +42,7 @@ var (
 const (
 	baseline = "without a log"
 	plain    = "sqltx"
-	marked   = "sqltx with markers"
+	marked   = "sqltx, markers in both"
 )
 
 // job is a row of the table. A child process measures it.
@@ -151,7 +151,6 @@ func create(server *sqlserver.Server, ids string) error {
 	}
 	defer func() { _ = db.Close() }()
 	for _, statement := range []string{
-		"CREATE TABLE markers (branch VARCHAR(64) PRIMARY KEY)",
 		"CREATE TABLE accounts (id INT PRIMARY KEY, balance BIGINT)",
 		"INSERT INTO accounts SELECT seq, 0 FROM " + ids,
 	} {

@@ -13,7 +13,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"strings"
+	"regexp"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -26,39 +26,38 @@ import (
 	"github.com/tenet-go/tenet/twopc/sqltx"
 )
 
-// A hook intercepts the statements that return no rows.
+// A hook intercepts the statements that return no rows, except for housekeeping.
 type hook func(query string, execute func(query string) error) error
 
-func openPools(sources [2]source, h hook) map[string]*sql.DB {
+func openPools(sources [2]source, options sqltx.Options, h hook) map[string]*sql.DB {
 	pools := map[string]*sql.DB{}
 	for i, name := range []string{"a", "b"} {
-		db, err := sql.Open(sources[i].Driver, sources[i].DSN)
-		check(err)
+		c := sources[i].connector()
 		if h != nil {
-			check(db.Close())
-			db = sql.OpenDB(hookedConnector{db.Driver(), sources[i].DSN, h})
+			c = hookedConnector{c, h}
 		}
-		db.SetMaxIdleConns(100)
-		pools[name] = db
+		pools[name] = sqltx.OpenDB(c, options)
+		pools[name].SetMaxIdleConns(100)
 	}
 	return pools
 }
 
 type hookedConnector struct {
-	inner driver.Driver
-	dsn   string
-	hook  hook
+	driver.Connector
+	hook hook
 }
 
-func (c hookedConnector) Driver() driver.Driver { return c.inner }
-
-func (c hookedConnector) Connect(context.Context) (driver.Conn, error) {
-	conn, err := c.inner.Open(c.dsn)
+func (c hookedConnector) Connect(ctx context.Context) (driver.Conn, error) {
+	conn, err := c.Connector.Connect(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return &hookedConn{conn.(fullConn), c.hook}, nil
 }
+
+// housekeeping matches the statements with which sqltx names a session of MySQL,
+// and creates, tries, reads and deletes markers. They belong to no transfer.
+var housekeeping = regexp.MustCompile("^(SET @|SET sql_|SET TRANSACTION|START TRANSACTION|CREATE TABLE IF|DELETE `)|NO CHAIN|VALUES \\('\\+")
 
 type fullConn interface {
 	driver.Conn
@@ -74,6 +73,9 @@ type hookedConn struct {
 }
 
 func (c *hookedConn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (r driver.Result, err error) {
+	if housekeeping.MatchString(query) {
+		return c.fullConn.ExecContext(ctx, query, args)
+	}
 	err = c.hook(query, func(query string) (err error) {
 		r, err = c.fullConn.ExecContext(ctx, query, args)
 		return err
@@ -89,7 +91,7 @@ var steps, bothPrepared, decided, halfCommitted int
 func countSteps() {
 	statements := 10
 	if *useMySQL {
-		statements++ // XA END and XA PREPARE are separate
+		statements += 2 // the marker, XA END and XA PREPARE are separate
 	}
 	steps = 2 * statements
 	bothPrepared = steps - 5
@@ -104,7 +106,7 @@ var errLost = errors.New("the connection was lost")
 func pauseAt(step int, pause func()) hook {
 	var statements atomic.Int64
 	return func(query string, execute func(string) error) error {
-		if strings.HasPrefix(query, "SET @") || statements.Add(1)-1 != int64(step/2) {
+		if statements.Add(1)-1 != int64(step/2) {
 			return execute(query)
 		}
 		if step%2 == 0 {
@@ -125,6 +127,7 @@ const callers = 16
 // A job is the work of an application process.
 type job struct {
 	Sources [2]source
+	Options sqltx.Options
 	// Paused has a coordinator for each step. Its only transfer has the step as
 	// its ID, and stops there.
 	Paused map[int]node
@@ -157,7 +160,7 @@ func runApplication(text string) {
 	var j job
 	check(json.Unmarshal([]byte(text), &j))
 	for step, n := range j.Paused {
-		m, err := sqltx.Open(context.Background(), n.config(), openPools(j.Sources, pauseAt(step, func() {
+		m, err := sqltx.Open(context.Background(), n.config(), openPools(j.Sources, j.Options, pauseAt(step, func() {
 			fmt.Println(step)
 			select {}
 		})))
@@ -167,7 +170,7 @@ func runApplication(text string) {
 	if j.Busy != nil {
 		config := j.Busy.config()
 		config.Timeout = 0 // the default
-		m, err := sqltx.Open(context.Background(), config, openPools(j.Sources, nil))
+		m, err := sqltx.Open(context.Background(), config, openPools(j.Sources, j.Options, nil))
 		check(err)
 		var count atomic.Int64
 		start := time.Now()
@@ -206,6 +209,7 @@ type application struct {
 
 func (b *bank) start(j job) application {
 	j.Sources = b.sources
+	j.Options = b.options
 	text, err := json.Marshal(j)
 	require.NoError(b, err)
 	ctx, cancel := context.WithCancel(b.Context())

@@ -110,17 +110,17 @@ func (s source) open(t *testing.T) *sql.DB {
 	return db
 }
 
-func (s source) connector(t *testing.T) driver.Connector {
+func (s source) connector() driver.Connector {
 	if s.Driver == "postgres" {
 		c, err := pq.NewConnector(s.DSN)
-		require.NoError(t, err)
+		check(err)
 		return c
 	}
 	db, err := sql.Open(s.Driver, s.DSN)
-	require.NoError(t, err)
-	require.NoError(t, db.Close())
+	check(err)
+	check(db.Close())
 	c, err := db.Driver().(driver.DriverContext).OpenConnector(s.DSN)
-	require.NoError(t, err)
+	check(err)
 	return c
 }
 
@@ -129,7 +129,8 @@ func (s source) connector(t *testing.T) driver.Connector {
 type bank struct {
 	*testing.T
 	sources [2]source
-	pg, my  *sql.DB // for the test's own statements
+	pg, my  *sql.DB       // for the test's own statements
+	options sqltx.Options // of the applications
 }
 
 // eachBank runs a test with both orders of the servers, and so with both
@@ -149,14 +150,14 @@ func newBank(t *testing.T) *bank {
 }
 
 func newBankAt(t *testing.T, pg, my source) *bank {
-	b := &bank{t, [2]source{pg, my}, pg.open(t), my.open(t)}
+	b := &bank{T: t, sources: [2]source{pg, my}, pg: pg.open(t), my: my.open(t)}
 	require.Zero(t, b.prepared(), "left by an earlier test")
 	var rows []string
 	for id := range accounts {
 		rows = append(rows, fmt.Sprintf("(%d, %d)", id, opening))
 	}
 	for _, db := range []*sql.DB{b.pg, b.my} {
-		b.exec(db, "DROP TABLE IF EXISTS accounts, journal", Schema, "CREATE TABLE journal (id BIGINT PRIMARY KEY)",
+		b.exec(db, "DROP TABLE IF EXISTS accounts, journal, "+markerTable, Schema, "CREATE TABLE journal (id BIGINT PRIMARY KEY)",
 			"INSERT INTO accounts VALUES "+strings.Join(rows, ","))
 		db.SetMaxIdleConns(0) // the servers are killed
 	}
@@ -251,25 +252,19 @@ func (b *bank) config(name string) coordinator.Config {
 	return coordinator.Config{Dir: b.TempDir(), Name: name, Timeout: timeout}
 }
 
-func (b *bank) pools(h hook) map[string]*sql.DB {
-	pools := openPools(b.sources, h)
+func (b *bank) pools(h hook) map[string]*sql.DB { return b.closing(openPools(b.sources, b.options, h)) }
+
+func (b *bank) poolsWith(options sqltx.Options) map[string]*sql.DB {
+	return b.closing(openPools(b.sources, options, nil))
+}
+
+// closing closes pools at the end of the test.
+func (b *bank) closing(pools map[string]*sql.DB) map[string]*sql.DB {
 	b.Cleanup(func() {
 		for _, db := range pools {
 			_ = db.Close() // it fails for connections to a killed server
 		}
 	})
-	return pools
-}
-
-// ownPools returns pools of sqltx.OpenDB.
-func (b *bank) ownPools(options sqltx.Options) map[string]*sql.DB {
-	pools := map[string]*sql.DB{}
-	for i, name := range []string{"a", "b"} {
-		db := sqltx.OpenDB(b.sources[i].connector(b.T), options)
-		db.SetMaxIdleConns(100)
-		b.Cleanup(func() { _ = db.Close() }) // it fails for connections to a killed server
-		pools[name] = db
-	}
 	return pools
 }
 

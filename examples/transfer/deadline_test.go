@@ -94,8 +94,7 @@ func TestDeadlineEndsEveryWait(t *testing.T) {
 				}
 				b.exec(b.my, "DROP PROCEDURE IF EXISTS report_and_lock",
 					"CREATE PROCEDURE report_and_lock() BEGIN SELECT 1; UPDATE accounts SET balance = 0 WHERE id = 199; END")
-				b.requireDeadlineEnds(c.run, b.ownPools(sqltx.Options{}), name, admin)
-				b.requireDeadlineEnds(c.run, map[string]*sql.DB{"a": b.sources[0].open(t), "b": b.sources[1].open(t)}, name, admin)
+				b.requireDeadlineEnds(c.run, b.pools(nil), name, admin)
 			})
 		}
 	}
@@ -136,7 +135,7 @@ func (b *bank) requireDeadlineEnds(f func(*sql.Tx) error, pools map[string]*sql.
 func TestCopyInABranch(t *testing.T) {
 	eachBank(t, func(b *bank) {
 		pg, _ := b.names()
-		pools := b.ownPools(sqltx.Options{})
+		pools := b.pools(nil)
 		pools[pg].SetMaxOpenConns(1)
 		m := b.open(b.config(""), pools)
 		sessions := map[int]bool{}
@@ -179,7 +178,7 @@ func TestUnreadRowsOfMySQL(t *testing.T) {
 	b.sources[1].DSN += "&parseTime=true&sql_mode=''"
 	b.exec(b.my, "SET sql_mode = ''", "DROP TABLE IF EXISTS days", "CREATE TABLE days (id INT PRIMARY KEY, day DATE NOT NULL)",
 		"INSERT INTO days VALUES (1, '2020-01-01'), (2, '2020-00-00')")
-	require.NoError(t, b.open(b.config(""), b.ownPools(sqltx.Options{})).Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
+	require.NoError(t, b.open(b.config(""), b.pools(nil)).Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
 		db := tx.DB["b"]
 		require.NoError(t, db.QueryRow("SELECT day FROM days ORDER BY id").Scan(new(time.Time)))
 		const failsLater = "SELECT (SELECT 1 FROM days WHERE days.id <= accounts.id) FROM accounts WHERE id >= ? ORDER BY id"

@@ -19,6 +19,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sqlserver"
 	"github.com/tenet-go/tenet/twopc/coordinator"
+	"github.com/tenet-go/tenet/twopc/sqltx"
 )
 
 // own returns a function that checks the start of a server, and stops it at the
@@ -30,6 +31,10 @@ func own(t *testing.T) func(*sqlserver.Server, error) *sqlserver.Server {
 		return s
 	}
 }
+
+// despiteReplicas lets an application start beside an asynchronous replica. The
+// tests that use it promote one anyway.
+var despiteReplicas = sqltx.Options{NoFailover: true}
 
 func direct(s *sqlserver.Server) source { return source{s.Driver, s.DSN} }
 
@@ -190,6 +195,7 @@ func TestFailoverThatReusesTheTransactionID(t *testing.T) {
 			primary := own(t)(sqlserver.Postgres(c.driver, "max_prepared_transactions=100"))
 			address := newBalancer(t, primary)
 			b := newBankAt(t, address.source, direct(mariadb))
+			b.options = despiteReplicas
 			standby := own(t)(primary.Standby())
 			next := direct(standby).open(t)
 			next.SetMaxIdleConns(0)
@@ -251,6 +257,7 @@ func TestRestartAfterAFailoverIsNoDamage(t *testing.T) {
 	primary := own(t)(sqlserver.Postgres("pgx", "max_prepared_transactions=100"))
 	address := newBalancer(t, primary)
 	b := newBankAt(t, address.source, direct(mariadb))
+	b.options = despiteReplicas
 	standby := own(t)(primary.Standby())
 	next := direct(standby).open(t)
 	next.SetMaxIdleConns(0)
@@ -285,11 +292,12 @@ func TestFailoverWithHiddenStandbys(t *testing.T) {
 	primary := own(t)(sqlserver.Postgres("pgx", "max_prepared_transactions=100"))
 	b := newBankAt(t, direct(primary), direct(mariadb))
 	b.exec(b.pg, "CREATE USER app PASSWORD 'app'", "GRANT ALL ON accounts, journal TO app")
-	own(t)(primary.Standby())
-	b.await("the standby is connected", func() bool { return b.ints(b.pg, "SELECT 1 FROM pg_stat_replication") != nil })
 	_, address, _ := strings.Cut(primary.DSN, "@")
 	b.sources[0].DSN = "postgres://app:app@" + address
 	m := b.open(b.config(""), b.pools(nil))
+	require.NoError(t, m.Run(t.Context(), func(context.Context, *sqltx.Tx) error { return nil }))
+	own(t)(primary.Standby())
+	b.await("the standby is connected", func() bool { return b.ints(b.pg, "SELECT 1 FROM pg_stat_replication") != nil })
 
 	b.exec(b.pg, "ALTER SYSTEM SET synchronous_standby_names = 'absent'", "SELECT pg_reload_conf()")
 	b.expectProblem(m, "grant pg_read_all_stats")
@@ -353,6 +361,7 @@ func TestRecoveryFollowsSwitchover(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pair := newMariaDBPair(t)
 			b := newBankAt(t, direct(postgres), pair.source)
+			b.options = despiteReplicas
 			b.sources = [2]source{b.sources[1], b.sources[0]}
 			pools := b.pools(before("XA COMMIT", func(string) bool { return false }))
 			pools["a"].SetMaxIdleConns(0)
@@ -376,6 +385,7 @@ func TestTransfersUnderFailovers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pg, my := newPostgresPair(t), newMariaDBPair(t)
 			b := newBankAt(t, pg.source, my.source)
+			b.options = despiteReplicas
 			if name != "direct" {
 				b.sources[0] = direct(own(t)(pg.primary.Load().PgBouncer(pg.address)))
 			}
@@ -396,6 +406,7 @@ func TestTransfersUnderFailovers(t *testing.T) {
 func TestRecoveryRemembersItsCommitAfterASwitchover(t *testing.T) {
 	pair := newMariaDBPair(t)
 	b := newBankAt(t, direct(postgres), pair.source)
+	b.options = despiteReplicas
 	b.sources = [2]source{b.sources[1], b.sources[0]}
 	n := node{Dir: t.TempDir()}
 	b.start(job{Paused: map[int]node{decided: n}}).kill()
@@ -427,8 +438,9 @@ func TestPreparesThatWaitForAReplica(t *testing.T) {
 		}
 		return execute(query)
 	})
-	pools["b"].SetMaxOpenConns(callers + 1)
+	pools["b"].SetMaxOpenConns(callers)
 	m := b.open(b.config(""), pools)
+	require.NoError(t, m.RunTx(t.Context(), sql.TxOptions{ReadOnly: true}, func(context.Context, *sqltx.Tx) error { return nil }))
 	b.exec(b.my, "SET GLOBAL rpl_semi_sync_master_timeout = 1000000000", "SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC",
 		"SET GLOBAL rpl_semi_sync_master_enabled = ON")
 	preparing := func() int {

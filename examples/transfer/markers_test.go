@@ -8,13 +8,13 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5/stdlib"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sqlserver"
-	"github.com/tenet-go/tenet/twopc/coordinator"
 	"github.com/tenet-go/tenet/twopc/sqltx"
 )
 
@@ -31,6 +31,45 @@ func (b *bank) markers() int {
 	return len(b.ints(b.pg, query)) + len(b.ints(b.my, query))
 }
 
+func (b *bank) hasMarkerTable(db *sql.DB) bool {
+	return b.ints(db, "SELECT 1 FROM information_schema.tables WHERE table_name = '"+markerTable+"' AND table_schema IN ('public', 'tenet')") != nil
+}
+
+func TestOpenCreatesATableWhereTheServerKeepsNoOutcomes(t *testing.T) {
+	b := newBank(t)
+	config := b.config("")
+	require.NoError(t, b.open(config, b.pools(nil)).Shutdown(t.Context()))
+	b.exec(b.my, "DROP TABLE IF EXISTS "+markerTable)
+	_, err := sqltx.Inspect(t.Context(), config, b.pools(nil))
+	require.NoError(t, err)
+	require.False(t, b.hasMarkerTable(b.my), "Inspect changes nothing")
+
+	b.sources[1].DSN += "&default_storage_engine=MyISAM"
+	require.NoError(t, move(b.open(config, b.pools(nil)), 1))
+	require.True(t, b.hasMarkerTable(b.my))
+	require.False(t, b.hasMarkerTable(b.pg))
+
+	require.NoError(t, move(b.open(b.config("named"), b.poolsWith(withMarkers)), 2))
+	require.True(t, b.hasMarkerTable(b.pg))
+}
+
+// The test follows the advice of the error.
+func TestAUserWhoMayNotCreateTheTable(t *testing.T) {
+	b := newBank(t)
+	const user = "clerk@'127.0.0.1'"
+	b.exec(b.my, "CREATE USER "+user, "GRANT PROCESS ON *.* TO "+user, "GRANT ALL ON accounts TO "+user, "GRANT ALL ON journal TO "+user)
+	defer b.exec(b.my, "DROP USER "+user)
+	if *useMySQL {
+		b.exec(b.my, "GRANT XA_RECOVER_ADMIN ON *.* TO "+user)
+	}
+	_, address, _ := strings.Cut(mariadb.DSN, "@")
+	b.sources[1].DSN = "clerk@" + address
+	require.ErrorContains(t, b.refusal(b.pools(nil)), "run "+markerSchema+", and grant SELECT, INSERT and DELETE on it")
+
+	b.exec(b.my, markerSchema, "GRANT SELECT, INSERT, DELETE ON "+markerTable+" TO "+user)
+	require.NoError(t, move(b.open(b.config(""), b.pools(nil)), 1))
+}
+
 func TestMarkersAreDeleted(t *testing.T) {
 	eachBank(t, func(b *bank) {
 		b.createMarkers()
@@ -45,7 +84,7 @@ func TestMarkersAreDeleted(t *testing.T) {
 		_, err = open.Exec("INSERT INTO " + markerTable + " VALUES ('the last')")
 		require.NoError(b, err)
 
-		m := b.open(b.config(""), b.ownPools(withMarkers))
+		m := b.open(b.config(""), b.poolsWith(withMarkers))
 		for id := range 50 {
 			require.NoError(b, move(m, 1000+id))
 		}
@@ -65,7 +104,7 @@ func TestMarkersInAnySession(t *testing.T) {
 		defer b.exec(b.pg, "DROP ROLE tenant")
 		pg, my := b.names()
 		b.sources[my[0]-'a'].DSN += "&autocommit=0&completion_type=1&sql_select_limit=1"
-		m := b.open(b.config(""), b.ownPools(withMarkers))
+		m := b.open(b.config(""), b.poolsWith(withMarkers))
 		for id, statement := range []string{"SET LOCAL search_path = pg_catalog", "SET LOCAL ROLE tenant"} {
 			require.NoError(b, m.Run(b.Context(), func(_ context.Context, tx *sqltx.Tx) error {
 				if err := book(tx, id); err != nil {
@@ -108,7 +147,7 @@ func TestMarkersUnderSettingsOfMySQL(t *testing.T) {
 			_, err = open.Exec("INSERT INTO " + markerTable + " VALUES ('the last')")
 			require.NoError(t, err)
 
-			pools := b.ownPools(withMarkers)
+			pools := b.poolsWith(withMarkers)
 			pools["b"].SetMaxOpenConns(1)
 			m := b.open(b.config(""), pools)
 			for id := range 100 {
@@ -132,7 +171,6 @@ func TestUnsuitableMarkerTables(t *testing.T) {
 		db     *sql.DB
 		create string
 	}{
-		{b.pg, "SELECT 1"},
 		{b.pg, "CREATE UNLOGGED TABLE tenet_markers (branch VARCHAR(64) PRIMARY KEY)"},
 		{b.pg, "CREATE TABLE tenet_markers (id INT)"},
 		{b.pg, "CREATE TABLE tenet_markers (branch CHAR(64) PRIMARY KEY)"},
@@ -141,20 +179,19 @@ func TestUnsuitableMarkerTables(t *testing.T) {
 		{b.my, "CREATE TABLE tenet_markers (branch BINARY(64) PRIMARY KEY)"},
 		{b.my, "CREATE TABLE tenet_markers (branch VARCHAR(60) PRIMARY KEY)"},
 		{b.my, "CREATE TABLE tenet_markers (id INT AUTO_INCREMENT PRIMARY KEY, branch VARCHAR(64) UNIQUE)"},
-		{b.my, "SELECT 1"},
 		{b.my, markerSchema + " ENGINE = MyISAM"},
 		{b.my, "CREATE TABLE tenet_markers (branch VARCHAR(64))"},
 	} {
 		b.createMarkers()
 		b.exec(c.db, "DROP TABLE "+markerTable, c.create)
-		require.ErrorContains(t, b.refusal(b.ownPools(withMarkers)), "run "+markerSchema, c.create)
+		require.ErrorContains(t, b.refusal(b.poolsWith(withMarkers)), "run "+markerSchema, c.create)
 	}
 }
 
 // The pool behaves like the driver's own outside of Run.
 func TestPoolOfOpenDB(t *testing.T) {
 	b := newBank(t)
-	pools := b.ownPools(sqltx.Options{})
+	pools := b.pools(nil)
 	for _, db := range pools {
 		db.SetMaxOpenConns(1) // recovery needs none of them
 	}
@@ -179,29 +216,28 @@ func TestPoolOfOpenDB(t *testing.T) {
 	require.Empty(t, b.audit(outcomes{1: true}))
 }
 
-func TestHealthNamesWhatAFailoverOfPostgresNeeds(t *testing.T) {
+func TestOpenNamesWhatAFailoverOfPostgresNeeds(t *testing.T) {
 	needServers(t)
 	primary := own(t)(sqlserver.Postgres("pgx", "max_prepared_transactions=100"))
 	b := newBankAt(t, direct(primary), direct(mariadb))
 	b.exec(b.pg, "CREATE USER app PASSWORD 'app'", "GRANT ALL ON accounts, journal TO app", "GRANT pg_read_all_stats TO app",
 		"REVOKE EXECUTE ON FUNCTION pg_logical_emit_message(boolean, text, text) FROM PUBLIC")
 	b.sources[0] = asApp(b.sources[0])
-	atStart := func(options sqltx.Options) []string {
-		m := b.open(b.config(""), b.ownPools(options))
-		// Open waits only briefly for its check, and Run completes it.
-		_ = m.Run(t.Context(), func(context.Context, *sqltx.Tx) error { return coordinator.ErrAborted })
-		return m.Health(t.Context()).Problems
-	}
-	require.Empty(t, atStart(sqltx.Options{}))
+	running := b.open(b.config("running"), b.pools(nil))
+	require.NoError(t, move(running, 1))
+	require.Empty(t, running.Health(t.Context()).Problems)
 
 	own(t)(primary.Standby())
 	b.await("the standby is connected", func() bool {
 		return b.ints(b.pg, "SELECT 1 FROM pg_stat_replication WHERE application_name = 'walreceiver'") != nil
 	})
-	require.Regexp(t, "synchronous_standby_names is empty", atStart(sqltx.Options{}))
-	require.Empty(t, atStart(sqltx.Options{NoFailover: true}))
+	require.ErrorContains(t, b.refusal(b.pools(nil)), "synchronous_standby_names is empty")
+	require.NoError(t, b.refusal(b.poolsWith(sqltx.Options{NoFailover: true})))
+	b.expectProblem(running, "synchronous_standby_names is empty")
+	require.NoError(t, move(running, 2), "adding a standby is no outage")
 
 	b.exec(b.pg, "ALTER USER app SET synchronous_commit = local", "ALTER SYSTEM SET synchronous_standby_names = '*'", "SELECT pg_reload_conf()")
 	b.await("the standby is synchronous", func() bool { return b.ints(b.pg, "SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'") != nil })
-	require.Regexp(t, "grant EXECUTE on pg_logical_emit_message.*synchronous_commit is local", atStart(sqltx.Options{}))
+	require.ErrorContains(t, b.refusal(b.pools(nil)), "synchronous_commit is local")
+	b.expectProblem(running, "grant EXECUTE on pg_logical_emit_message")
 }

@@ -37,31 +37,11 @@ func TestRequestsOfATransfer(t *testing.T) {
 			}
 			inMySQL := int64(5) // XA START, two statements, the prepare, XA COMMIT
 			if *useMySQL {
-				inMySQL++ // XA END
+				inMySQL += 2 // the marker, and XA END
 			}
 			require.Equal(t, inPostgres+inMySQL, fewest)
 		})
 	}
-}
-
-// The count of an UPDATE shows that the first branch has changes.
-func TestAnUpdateNeedsNoStatusOfInnoDB(t *testing.T) {
-	needServers(t)
-	my := newBalancer(t, mariadb)
-	b := newBankAt(t, direct(postgres), my.source)
-	b.sources = [2]source{b.sources[1], b.sources[0]}
-	m := b.open(b.config(""), b.pools(nil))
-	require.NoError(t, move(m, 1))
-	var queried atomic.Bool
-	my.admit(func(request string) bool {
-		queried.CompareAndSwap(false, strings.Contains(request, "INNODB STATUS"))
-		return true
-	})
-	require.NoError(t, m.Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
-		_, err := tx.DB["a"].Exec("UPDATE accounts SET balance = balance + ? WHERE id = 1", 1)
-		return err
-	}))
-	require.False(t, queried.Load())
 }
 
 // MariaDB ends and prepares a branch in one compound statement.
@@ -71,7 +51,10 @@ func TestCompoundStatementInAnySession(t *testing.T) {
 	}
 	b := newBank(t)
 	b.sources[1].DSN = strings.Replace(b.sources[1].DSN, "/tenet?", "/?", 1) + "&sql_mode=ORACLE"
-	require.NoError(t, b.open(b.config(""), b.pools(nil)).Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
+	pools := b.pools(nil)
+	require.ErrorContains(t, b.refusal(pools), "name another as schema.table", "the session has no default database")
+	pools["b"] = b.poolsWith(sqltx.Options{MarkerTable: "tenet.markers"})["b"]
+	require.NoError(t, b.open(b.config(""), pools).Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
 		_, err := tx.DB["b"].Exec("INSERT INTO tenet.journal VALUES (1)")
 		return err
 	}))

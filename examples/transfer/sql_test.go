@@ -377,9 +377,14 @@ func (b *bank) refusal(pools map[string]*sql.DB) error {
 
 func TestUnsuitableSettings(t *testing.T) {
 	b := newBank(t)
-	pools := b.pools(nil)
-	pools["a"].SetMaxOpenConns(1)
-	require.ErrorContains(t, b.refusal(pools), "SetMaxOpenConns")
+	require.ErrorContains(t, b.refusal(map[string]*sql.DB{"a": b.pg}), "open it with sqltx.OpenDB")
+
+	b.exec(b.my, "SET GLOBAL innodb_flush_log_at_trx_commit = 2")
+	unsynced := b.refusal(b.pools(nil))
+	accepted := b.refusal(b.poolsWith(sqltx.Options{AllowUnsynced: true}))
+	b.exec(b.my, "SET GLOBAL innodb_flush_log_at_trx_commit = 1")
+	require.ErrorContains(t, unsynced, "set it to 1, or set Options.AllowUnsynced")
+	require.NoError(t, accepted)
 
 	b.exec(b.my, "SET GLOBAL read_only = ON")
 	assert.ErrorContains(t, b.refusal(b.pools(nil)), "connect to the primary") //nolint:testifylint // the next line must run
@@ -401,4 +406,12 @@ func TestUnsuitableSettings(t *testing.T) {
 	b.sources[1].DSN = "guest@" + address
 	require.ErrorContains(t, b.refusal(b.pools(nil)), "grant PROCESS")
 	b.settle()
+}
+
+func TestPostgresWithoutFsyncNeedsConsent(t *testing.T) {
+	needServers(t)
+	unsynced := own(t)(sqlserver.Postgres("pgx", "max_prepared_transactions=10", "fsync=off"))
+	b := newBankAt(t, direct(unsynced), direct(mariadb))
+	require.ErrorContains(t, b.refusal(b.poolsWith(sqltx.Options{NoFailover: true})), "fsync is off")
+	require.NoError(t, b.refusal(b.poolsWith(sqltx.Options{AllowUnsynced: true})))
 }

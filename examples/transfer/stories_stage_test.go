@@ -8,7 +8,6 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -32,7 +31,7 @@ const poolSize = 3
 // A variant is how one application meets a story.
 type variant struct {
 	isFirst    bool // the database under test has the first branch
-	hasMarkers bool // otherwise its pool is not even from sqltx.OpenDB
+	hasMarkers bool // even in PostgreSQL
 	isSent     bool // the server gets the commit, so only the response is lost
 	restarts   bool // the application crashes too
 }
@@ -50,6 +49,7 @@ type stage struct {
 	otherAdmin *sql.DB
 	actors     []*actor
 	isFlooded  bool
+	noFailover bool // the applications claim that, to start despite a risk
 	// The transfers wait for these at their commits.
 	maySend, mayFail chan struct{}
 	release          func() // closes mayFail
@@ -59,12 +59,11 @@ type stage struct {
 // An actor is an application, across its restarts.
 type actor struct {
 	variant
-	id         int
-	dir        string
-	life       *life // nil while it is down
-	prepared   atomic.Bool
-	hasSent    atomic.Bool
-	hasAssumed atomic.Bool // it has logged that
+	id       int
+	dir      string
+	life     *life // nil while it is down
+	prepared atomic.Bool
+	hasSent  atomic.Bool
 }
 
 // A life lasts from a start of an application to its crash.
@@ -87,14 +86,6 @@ func (r *roundCounter) Recover(context.Context) ([]string, error) {
 	return nil, nil
 }
 
-// Write receives the application's log.
-func (a *actor) Write(line []byte) (int, error) {
-	if strings.Contains(string(line), "only assumed") {
-		a.hasAssumed.Store(true)
-	}
-	return len(line), nil
-}
-
 func newStage(t *testing.T, p *product, r replication, other *sqlserver.Server) *stage {
 	s := &stage{site: newSite(t, p, r), other: asApp(direct(other)), otherAdmin: direct(other).open(t)}
 	s.maySend = make(chan struct{})
@@ -107,8 +98,13 @@ func newStage(t *testing.T, p *product, r replication, other *sqlserver.Server) 
 	return s
 }
 
-// startApplications also checks that Health names the risk, or nothing.
+// startApplications first checks that the risk, if there is one, is refused.
 func (s *stage) startApplications(ids *atomic.Int64, risk string) {
+	if risk != "" {
+		b := &bank{T: s.T, sources: [2]source{asApp(s.address.source), s.other}}
+		require.ErrorContains(s, b.refusal(b.pools(nil)), risk)
+		s.noFailover = true
+	}
 	for _, v := range variants() {
 		a := &actor{variant: v, id: int(ids.Add(1) - 1), dir: s.TempDir()}
 		s.actors = append(s.actors, a)
@@ -116,10 +112,7 @@ func (s *stage) startApplications(ids *atomic.Int64, risk string) {
 	}
 	for _, a := range s.actors {
 		s.until(a, "it can transfer", func() bool { return s.transfer(a, a.life, s.spareID()) == nil })
-		s.until(a, "Health is as expected", func() bool {
-			problems := a.life.Health(s.Context()).Problems
-			return len(problems) == 0 && risk == "" || len(problems) == 1 && risk != "" && strings.Contains(problems[0], risk)
-		})
+		s.until(a, "Health is clean", func() bool { return len(a.life.Health(s.Context()).Problems) == 0 })
 	}
 	// Those transfers would otherwise take part in the story.
 	s.awaitRounds()
@@ -151,21 +144,21 @@ func (a *actor) names() (tested, other string) {
 func (s *stage) begin(a *actor) {
 	l := &life{}
 	l.ctx, l.crash = context.WithCancel(context.Background())
-	c := stagedConnector{asApp(s.address.source).connector(s.T), s, a, l}
+	c := stagedConnector{asApp(s.address.source).connector(), s, a, l}
+	options := sqltx.Options{NoFailover: s.noFailover}
 	if a.hasMarkers {
-		l.pool = sqltx.OpenDB(c, sqltx.Options{MarkerTable: markerTable})
-	} else {
-		l.pool = sql.OpenDB(c)
+		options.MarkerTable = markerTable
 	}
+	l.pool = sqltx.OpenDB(c, options)
 	l.pool.SetMaxOpenConns(poolSize)
-	l.other = sqltx.OpenDB(s.other.connector(s.T), sqltx.Options{NoFailover: true})
+	l.other = sqltx.OpenDB(s.other.connector(), sqltx.Options{NoFailover: true})
 	if s.isFlooded {
 		s.flood(a, l)
 	}
 	tested, other := a.names()
 	var err error
 	l.Manager, err = sqltx.Open(s.Context(), coordinator.Config{
-		Dir: a.dir, Name: fmt.Sprint(a.id), Logger: slog.New(slog.NewTextHandler(a, nil)),
+		Dir: a.dir, Name: fmt.Sprint(a.id),
 		Resources: map[string]coordinator.Resource{"rounds": &l.rounds},
 	}, map[string]*sql.DB{tested: l.pool, other: l.other})
 	require.NoError(s, err)
@@ -317,8 +310,7 @@ func (s *stage) results() map[variant]result {
 	// Only a round without trouble shows that no report is yet to come.
 	for quiet := false; !quiet; {
 		for _, a := range s.actors {
-			// A further transfer shows that the account is free. It is also the later
-			// write that confirms a commit without a marker.
+			// A further transfer shows that the account is free.
 			s.until(a, "it has recovered", func() bool { return s.isSettled(a) || s.transfer(a, a.life, s.spareID()) == nil && s.isSettled(a) })
 		}
 		s.awaitRounds()
@@ -353,8 +345,6 @@ func (s *stage) result(a *actor) result {
 		return committed
 	case commits == 1 && isReported:
 		return damaged
-	case commits == 1 && a.hasAssumed.Load():
-		return logged
 	}
 	return unnoticed
 }

@@ -25,7 +25,6 @@ const (
 	committed result = "atomic"         // in both databases, without a report
 	doubted   result = "atomic+damaged" // in both databases, and reported since one cannot tell
 	damaged   result = "damaged"        // in one database, and reported until it is resolved
-	logged    result = "only logged"    // in one database, with a warning that the commit is assumed
 	unnoticed result = "unnoticed"      // in one database or in none, without a trace
 )
 
@@ -37,7 +36,7 @@ type story struct {
 	skip func(*product) string
 	// setUp runs before the applications start.
 	setUp func(*stage)
-	// risk has the setting that Health must name, by product.
+	// risk has the setting that Open must refuse, by product. The story then claims NoFailover.
 	risk map[string]string
 	play func(*stage)
 	want func(*product, variant) result
@@ -45,15 +44,6 @@ type story struct {
 
 func always(r result) func(*product, variant) result {
 	return func(*product, variant) result { return r }
-}
-
-// afterPromotion is the result if the new primary has everything. Without markers,
-// only PostgreSQL can tell a commit there from a prepare that has never arrived.
-func afterPromotion(p *product, v variant) result {
-	if v.isSent && !v.hasMarkers && !p.isPostgres() {
-		return doubted
-	}
-	return committed
 }
 
 func loseConnections(s *stage) {
@@ -129,7 +119,7 @@ var stories = []story{
 			s.promoteReplica()
 			s.resume()
 		},
-		want: afterPromotion,
+		want: always(committed),
 	},
 	{
 		name: "failover", replica: synchronous,
@@ -139,7 +129,7 @@ var stories = []story{
 			s.failOver()
 			s.resume()
 		},
-		want: afterPromotion,
+		want: always(committed),
 	},
 	{
 		name: "crash",
@@ -174,14 +164,11 @@ var stories = []story{
 			s.rollBackPrepared()
 			s.resume()
 		},
-		want: func(p *product, v variant) result {
-			switch {
-			case v.isSent:
+		want: func(_ *product, v variant) result {
+			if v.isSent {
 				return committed
-			case v.hasMarkers || p.isPostgres():
-				return damaged
 			}
-			return logged // a known limit: it looks like a commit whose response was lost
+			return damaged
 		},
 	},
 }
@@ -224,7 +211,7 @@ func TestStories(t *testing.T) {
 	}
 }
 
-// summarize returns the results without markers, and those with them.
+// summarize returns the results with the default options, and those with a MarkerTable.
 func summarize(got map[variant]result) string {
 	byMarkers := map[bool][]string{}
 	for v, r := range got {
@@ -250,7 +237,7 @@ func (t *table) set(story, product, text string) {
 
 func (t *table) format(products []*product) string {
 	var out strings.Builder
-	out.WriteString("| without / with markers |")
+	out.WriteString("| default / MarkerTable |")
 	for _, p := range products {
 		fmt.Fprintf(&out, " %s |", p.name)
 	}

@@ -91,23 +91,23 @@ func TestSomeoneElseRollsBackAnXABranch(t *testing.T) {
 }
 
 // The first database has no changes, and crashes together with the application.
+// It keeps the branch because of its marker, or it has none and is known to be read-only.
 func TestCrashWithUnchangedFirstBranch(t *testing.T) {
 	for name, statements := range map[string][]string{
 		"unused":      nil,
+		"read-only":   {"SELECT balance FROM accounts WHERE id = 1"},
 		"read":        {"SELECT balance FROM accounts WHERE id = 1 FOR UPDATE"},
 		"same value":  {"UPDATE accounts SET balance = balance WHERE id = 1"},
 		"rolled back": {"SAVEPOINT s", "INSERT INTO journal VALUES (1)", "ROLLBACK TO s"},
-		"found rows":  {"UPDATE accounts SET balance = balance WHERE id = 1"},
 		"replaced":    {fmt.Sprintf("REPLACE INTO accounts VALUES (1, %d)", opening)},
 		"variable":    {"SELECT balance INTO @balance FROM accounts WHERE id = 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBank(t)
 			b.sources = [2]source{b.sources[1], b.sources[0]}
-			b.sources[0].DSN += fmt.Sprint("&clientFoundRows=", name == "found rows")
 			config := b.config("")
 			var m *sqltx.Manager
-			pools := b.pools(func(query string, execute func(string) error) error {
+			m = b.open(config, b.pools(func(query string, execute func(string) error) error {
 				if m.Err() != nil {
 					return errLost
 				}
@@ -116,17 +116,15 @@ func TestCrashWithUnchangedFirstBranch(t *testing.T) {
 					err = errors.Join(errLost, m.Close())
 				}
 				return err
-			})
-			if name == "found rows" || name == "replaced" {
-				// A hook hides the driver's configuration.
-				require.NoError(t, pools["a"].Close())
-				pools["a"] = b.sources[0].open(t)
-			}
-			m = b.open(config, pools)
-			require.Error(t, m.Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
+			}))
+			options := sql.TxOptions{ReadOnly: name == "read-only"}
+			require.Error(t, m.RunTx(t.Context(), options, func(_ context.Context, tx *sqltx.Tx) error {
 				for _, s := range statements {
 					_, err := tx.DB["a"].Exec(s)
 					require.NoError(t, err)
+				}
+				if options.ReadOnly {
+					return nil
 				}
 				_, err := tx.DB["b"].Exec("INSERT INTO journal VALUES (1)")
 				return err
@@ -134,18 +132,7 @@ func TestCrashWithUnchangedFirstBranch(t *testing.T) {
 			<-m.Done()
 			b.crash(mariadb)
 			require.Len(t, b.ints(b.pg, "SELECT 1 FROM pg_prepared_xacts"), 1)
-			restarted := b.open(config, b.pools(nil))
-			if name == "replaced" && *useMySQL {
-				// A known limit: InnoDB shows a change, but MySQL drops the branch because its
-				// binary log has none. Recovery must then report the transaction, and not guess.
-				b.await("recovery reports the branch", func() bool {
-					return strings.Contains(fmt.Sprint(restarted.Health(t.Context()).Problems), string(coordinator.Unvouched))
-				})
-				list, err := restarted.InDoubt(t.Context())
-				require.NoError(t, err)
-				require.Len(t, list, 1)
-				require.NoError(t, restarted.Resolve(t.Context(), list[0].ID, false))
-			}
+			b.open(config, b.pools(nil))
 			require.Empty(t, b.audit(outcomes{1: false}))
 		})
 	}
@@ -189,35 +176,20 @@ func testRoles(t *testing.T, driver string) {
 	require.Empty(t, b.audit(want))
 }
 
-// The application sets a role on each connection. A node of release 81f45b62 sends
-// COMMIT PREPARED on such a connection, and nothing else.
-func TestAnOlderNodeCanFinishABranchUnderItsRole(t *testing.T) {
+// The connector sets a role on each connection. Another node finishes the branch
+// under that role.
+func TestABranchIsPreparedUnderTheRoleOfNewConnections(t *testing.T) {
 	b := newBank(t)
 	b.exec(b.pg, "CREATE USER app PASSWORD 'app'", "CREATE ROLE worker", "GRANT worker TO app", "GRANT ALL ON accounts, journal TO worker")
 	defer b.exec(b.pg, "DROP OWNED BY worker", "DROP ROLE app, worker")
 	_, address, _ := strings.Cut(postgres.DSN, "@")
-	b.sources[0].DSN = "postgres://app:app@" + address
-	older := b.sources[0].open(t)
+	b.sources[0].DSN = "postgres://app:app@" + address + "&role=worker"
+	other := b.sources[0].open(t)
 	pools := b.pools(before("COMMIT PREPARED", func(query string) bool {
-		_, err := older.Exec(query)
+		_, err := other.Exec(query)
 		assert.NoError(t, err)
 		return true
 	}))
-	setRole := func(db *sql.DB, connections int) {
-		db.SetMaxOpenConns(connections)
-		var conns []*sql.Conn
-		for range connections {
-			conn, err := db.Conn(t.Context())
-			require.NoError(t, err)
-			conns = append(conns, conn)
-		}
-		for _, conn := range conns {
-			_, err := conn.ExecContext(t.Context(), "SET ROLE worker")
-			require.NoError(t, errors.Join(err, conn.Close()))
-		}
-	}
-	setRole(older, 1)
-	setRole(pools["a"], 2)
 	require.NoError(t, move(b.open(b.config(""), pools), 1))
 	require.Empty(t, b.audit(outcomes{1: true}))
 }
@@ -351,20 +323,6 @@ func TestLargePoolerWithoutALimit(t *testing.T) {
 	}
 	calls.Wait()
 	require.Empty(t, b.audit(want))
-}
-
-// With one connection, Open cannot tell an idle pooler from a server.
-func TestAPoolerIsFoundAfterOpen(t *testing.T) {
-	b := newBank(t)
-	b.sources[0] = direct(own(t)(postgres.PgBouncer(postgres.Address())))
-	pools := b.pools(nil)
-	pools["a"].SetMaxOpenConns(2)
-	busy, err := pools["a"].Conn(t.Context())
-	require.NoError(t, err)
-	m := b.open(b.config(""), pools)
-	require.NoError(t, busy.Close())
-	pools["a"].SetMaxOpenConns(0)
-	b.expectProblem(m, "default_pool_size")
 }
 
 // A statement waits for a row, or runs, beyond its deadline. Its transaction has

@@ -64,7 +64,7 @@ func (q *sqlcQueries) AddEntry(ctx context.Context, id int) error {
 
 func TestWithSqlc(t *testing.T) {
 	b := newBank(t)
-	pools := b.ownPools(sqltx.Options{})
+	pools := b.pools(nil)
 	stmt, err := pools["a"].Prepare("INSERT INTO journal VALUES ($1)")
 	require.NoError(t, err)
 	queries := &sqlcQueries{addEntryStmt: stmt}
@@ -75,7 +75,7 @@ func TestWithSqlc(t *testing.T) {
 
 func TestWithSqlx(t *testing.T) {
 	b := newBank(t)
-	pools := b.ownPools(sqltx.Options{})
+	pools := b.pools(nil)
 	db := sqlx.NewDb(pools["a"], "pgx")
 	b.useToolkit(pools, func(ctx context.Context, tx *sqltx.Tx, id int) error {
 		branch := &sqlx.Tx{Tx: tx.DB["a"], Mapper: db.Mapper}
@@ -90,7 +90,7 @@ func TestWithSqlx(t *testing.T) {
 
 func TestWithGORM(t *testing.T) {
 	b := newBank(t)
-	pools := b.ownPools(sqltx.Options{})
+	pools := b.pools(nil)
 	db, err := gorm.Open(gormpostgres.New(gormpostgres.Config{Conn: pools["a"]}))
 	require.NoError(t, err)
 	b.useToolkit(pools, func(ctx context.Context, tx *sqltx.Tx, id int) error {
@@ -107,8 +107,9 @@ func TestWithPgxpool(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(pool.Close)
 
-	db := stdlib.OpenDBFromPool(pool)
-	db.SetMaxOpenConns(int(pool.Config().MaxConns))
+	db := sqltx.OpenDB(stdlib.GetPoolConnector(pool), sqltx.Options{})
+	db.SetMaxIdleConns(0) // the pgxpool keeps them
+	db.SetMaxOpenConns(int(pool.Config().MaxConns) - 1)
 
 	t.Cleanup(func() { _ = db.Close() })
 	pools := b.pools(nil)

@@ -163,9 +163,6 @@ func (tx *Tx) committer(b *branch) func(context.Context, string) error {
 		if !errors.Is(failure, ErrBranchLost) {
 			return failure
 		}
-		if tx.c.isExplainedByTakeover(id, failure) {
-			return tx.c.Err()
-		}
 		if isExplained, err := tx.c.isExplainedBySweep(b.name, id); isExplained || err != nil {
 			return err
 		}

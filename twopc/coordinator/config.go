@@ -51,6 +51,11 @@ import (
 //
 //	Markers(ctx context.Context, prefix string) (branches []string, err error)
 //	DeleteMarkers(ctx context.Context, branches []string) error
+//
+// If such a resource can also work without markers, it tells which it does. That
+// method must neither block nor panic.
+//
+//	UsesMarkers() bool
 type Resource interface {
 	// Prepare makes a branch durable, so that it can commit even after a crash.
 	// It is called at most once for a branch. An error aborts the transaction.

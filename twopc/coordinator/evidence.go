@@ -20,7 +20,7 @@ const (
 	busySweep = 1024
 )
 
-// receiptKeeper and markerKeeper are the optional methods of a [Resource].
+// receiptKeeper, markerKeeper and markerUser are the optional methods of a [Resource].
 type (
 	receiptKeeper interface {
 		Receipt(branch string) string
@@ -30,6 +30,7 @@ type (
 		Markers(ctx context.Context, prefix string) (branches []string, err error)
 		DeleteMarkers(ctx context.Context, branches []string) error
 	}
+	markerUser interface{ UsesMarkers() bool }
 )
 
 // queueReceipts queues the note with the receipts of the prepared branches. The
@@ -122,7 +123,11 @@ func (l *ledger) needsMarkers(txn string) bool {
 // another node has ended the transaction and may have deleted its markers. That
 // node has had the same evidence, so it has logged any real loss.
 func (c *Coordinator) isExplainedBySweep(resource, branch string) (bool, error) {
-	if c.markerKeeper(resource) == nil {
+	keeper := c.markerKeeper(resource)
+	if keeper == nil {
+		return false, nil
+	}
+	if user, ok := keeper.(markerUser); ok && !user.UsesMarkers() {
 		return false, nil
 	}
 	l, err := c.store.read(c.life)

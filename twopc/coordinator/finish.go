@@ -165,9 +165,6 @@ func (c *Coordinator) commitBranch(ctx context.Context, call call) error {
 	if !errors.Is(err, ErrBranchLost) {
 		return err
 	}
-	if c.isExplainedByTakeover(call.branch, err) {
-		return c.Err()
-	}
 	if isExplained, failure := c.isExplainedBySweep(call.resource, call.branch); isExplained || failure != nil {
 		return failure
 	}

@@ -2,7 +2,6 @@ package coordinator
 
 import (
 	"context"
-	"errors"
 	"fmt"
 )
 
@@ -83,22 +82,6 @@ func (tx *Tx) appointDeputy(ctx context.Context) error {
 		return fmt.Errorf("log that the first branch has no changes: %w", err)
 	}
 	return nil
-}
-
-// isExplainedByTakeover reports whether an ErrBranchLost means no loss. Some
-// resources know only that another party has finished the branch. After a fence,
-// that party is the node that has taken over, which has committed it.
-//
-// It also reports true if the coordinator has stopped, so check [Coordinator.Err].
-func (c *Coordinator) isExplainedByTakeover(branch string, loss error) bool {
-	var unsure interface{ MayHaveCommitted() bool }
-	if !errors.As(loss, &unsure) || !unsure.MayHaveCommitted() {
-		return false
-	}
-	// The log rejects the heartbeat of a fenced incarnation.
-	incarnation := parentOf(parentOf(branch))
-	rejection := c.log.write(c.life, record{kind: kindHeartbeat, id: incarnation})
-	return rejection != nil
 }
 
 // recordLoss writes the note of a lost branch.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/host/transport/transporttest"
 )
 
 // empty is a resource whose branches have no changes.
@@ -136,28 +135,6 @@ func TestALostBranchIsReportedUntilResolved(t *testing.T) {
 			require.ErrorContains(t, p.Resolve(t.Context(), id, false), "is damaged")
 			require.NoError(t, p.Resolve(t.Context(), id, true))
 			require.Empty(t, p.inDoubt())
-		})
-	}
-}
-
-// finishedElsewhere is a loss that a commit by another node would explain.
-type finishedElsewhere struct{}
-
-func (finishedElsewhere) Error() string          { return "someone else has finished it" }
-func (finishedElsewhere) Unwrap() error          { return ErrBranchLost }
-func (finishedElsewhere) MayHaveCommitted() bool { return true }
-
-func TestATakeoverIsNoLoss(t *testing.T) {
-	for pause, want := range map[time.Duration]error{0: ErrBranchLost, 5 * takeoverTimeout: nil} {
-		inWorld(t, func(t *testing.T, w *world) {
-			var network *transporttest.Net
-			network, p := w.cluster(beforeCommit("a", func(context.Context, string) error {
-				network.Isolate("n1")
-				time.Sleep(pause)
-				network.Rejoin("n1")
-				return finishedElsewhere{}
-			}))
-			p.must(want)
 		})
 	}
 }

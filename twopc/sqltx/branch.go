@@ -16,10 +16,9 @@ const keptReceipts = 1024
 // A branch keeps its connection through both phases. A caller that takes it
 // from its database has exclusive use of it.
 type branch struct {
-	run     context.Context // ends when Run returns
-	conn    *sql.Conn       // nil if the branch has failed to begin, or has given it up
-	xid     xid
-	counted counted
+	run  context.Context // ends when Run returns
+	conn *sql.Conn       // nil if the branch has failed to begin, or has given it up
+	xid  xid
 	// isUnchanged means that the branch is known to have no changes.
 	isUnchanged bool
 	// abandoned means that the connection was closed before the branch was
@@ -63,13 +62,13 @@ func (d *database) release(b *branch, reuse bool) {
 func (d *database) begin(ctx context.Context, id, modes string, readOnly bool) (_ *branch, err error) {
 	b := &branch{run: ctx, isUnchanged: readOnly}
 	defer d.put(id, b) // also after an error, so that Abort needs no server
-	if err := d.probe(ctx); err != nil {
+	if err := d.admit(ctx); err != nil {
 		return nil, err
 	}
 	if err := d.takeSlot(ctx); err != nil {
 		return nil, err
 	}
-	b.conn, err = connect(ctx, d.pool, d.pool.Conn, func(conn *sql.Conn) (err error) {
+	b.conn, err = connect(ctx, d.pool, func(conn *sql.Conn) (err error) {
 		b.xid, err = d.dialect.begin(ctx, conn, id, modes)
 		return err
 	})
@@ -80,17 +79,13 @@ func (d *database) begin(ctx context.Context, id, modes string, readOnly bool) (
 }
 
 // Unchanged is the optional method of a coordinator.Resource.
-func (d *database) Unchanged(ctx context.Context, id string) bool {
+func (d *database) Unchanged(_ context.Context, id string) bool {
 	b := d.take(id)
 	if b == nil {
 		return false
 	}
 	defer d.put(id, b)
-	if b.conn == nil || d.needsMarker(b) || !d.dialect.forgets(ctx, b.conn, b.xid, b.counted) {
-		return false
-	}
-	b.isUnchanged = true
-	return true
+	return b.conn != nil && b.isUnchanged && d.dialect.forgetsReadOnly()
 }
 
 func (d *database) needsMarker(b *branch) bool { return d.markers != "" && !b.isUnchanged }
@@ -105,7 +100,6 @@ func (d *database) Prepare(ctx context.Context, id string) error {
 	if d.needsMarker(b) {
 		marker = d.insertMarker(id)
 	}
-	hasChanges := marker != "" || d.dialect.hasChanges(ctx, b.conn, b.counted)
 	r, err := d.dialect.prepare(ctx, b.conn, b.xid, marker)
 	if err != nil {
 		discard(b.conn)
@@ -118,9 +112,8 @@ func (d *database) Prepare(ctx context.Context, id string) error {
 	}
 	r.preparing = b.preparing
 	r.isUnchanged = b.isUnchanged
-	r.hasChanges = hasChanges
 	if marker != "" {
-		r.markerTable = d.options.MarkerTable
+		r.markerTable = d.markerTable
 	}
 	// If Run returns first, the decision may be left to another process.
 	d.mu.Lock()
@@ -211,9 +204,7 @@ func (d *database) finishAttached(ctx context.Context, id string, b *branch, v v
 	if err == nil || !d.dialect.isNotFound(err) {
 		return err
 	}
-	// No earlier request can explain that the branch is gone.
-	r.refused = true
-	d.setReceipt(id, r)
+	// Someone else has finished it, perhaps a node that has taken over.
 	return d.finishDetached(ctx, id, v)
 }
 
@@ -251,7 +242,6 @@ func (d *database) finishDetached(ctx context.Context, id string, v verb) error 
 			// This server has the branch, so nobody has finished it, and its
 			// transaction ID is valid here. The position stays, since this
 			// server's log includes it.
-			r.refused = false
 			r.goneAt = ""
 			r.server = s.id
 			r.origin = s.origin

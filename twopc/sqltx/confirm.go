@@ -3,7 +3,6 @@ package sqltx
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -14,11 +13,8 @@ import (
 // The results of Commit for a branch that is gone.
 var (
 	errLost        = coordinator.ErrBranchLost
-	errAssumed     = coordinator.ErrCommitAssumed
 	errUnconfirmed = coordinator.ErrCommitUnconfirmed
 )
-
-const markerAdvice = "with Options.MarkerTable, the outcome would be known"
 
 // A receipt is what is known about a prepared branch.
 type receipt struct {
@@ -26,11 +22,6 @@ type receipt struct {
 
 	server    string
 	preparing time.Time
-	// refused means that the server had no such branch when the first request to
-	// finish it arrived. So someone else has finished it.
-	refused bool
-	// hasChanges means that the commit is known to reach the replicas.
-	hasChanges bool
 	// isCommitted means that CommitWithReceipt has succeeded.
 	isCommitted bool
 	// goneSince is when the server goneAt was first seen to lack the branch.
@@ -106,23 +97,19 @@ func (d *database) confirm(ctx context.Context, conn *sql.Conn, id string, s ser
 	if r.isCommitted && r.origin == s.origin {
 		return nil
 	}
-	var outcome error
-	if r.markerTable != "" && r.markerTable == d.options.MarkerTable {
-		outcome = d.readMarker(ctx, conn, id)
-	} else {
-		outcome = d.dialect.outcome(ctx, conn, r, s)
-	}
-	if outcome != nil && !errors.Is(outcome, errAssumed) {
-		return outcome
-	}
-	var write func() error
-	if d.markers != "" {
-		write = func() error { return d.writeNothing(ctx, conn, id) }
-	}
-	if err := d.dialect.awaitReplicas(ctx, conn, r, write); err != nil {
+	if err := d.outcome(ctx, conn, id, r, s); err != nil {
 		return err
 	}
-	return outcome
+	write := func() error { return d.writeNothing(ctx, conn, id) }
+	return d.dialect.awaitReplicas(ctx, conn, r, write)
+}
+
+// outcome returns nil if there is evidence that an unlisted branch has committed.
+func (d *database) outcome(ctx context.Context, conn *sql.Conn, id string, r receipt, s server) error {
+	if r.markerTable != "" && r.markerTable == d.markerTable {
+		return d.readMarker(ctx, conn, id)
+	}
+	return d.dialect.outcome(ctx, conn, r, s)
 }
 
 // noteGone returns the receipt of a branch that a server lacks.
@@ -141,5 +128,8 @@ func (d *database) noteGone(id string, s server) receipt {
 	return r
 }
 
-// assume returns the outcome of an unlisted branch for which there is no evidence.
-func assume(why string) error { return fmt.Errorf("%w, since %s; %s", errAssumed, why, markerAdvice) }
+// cannotTell returns the outcome of an unlisted branch for which there is no
+// evidence. It is reported like a loss, so that an operator checks the data.
+func cannotTell(why string) error {
+	return fmt.Errorf("%w, or has committed: it has no marker, and %s", errLost, why)
+}

@@ -46,10 +46,7 @@ func (c *connCache[T]) get(conn *sql.Conn, create func() (T, error)) (value T, e
 // driverConn returns the driver's connection, to be identified but not used.
 func driverConn(conn *sql.Conn) (raw any, err error) {
 	err = conn.Raw(func(c any) error {
-		raw = c
-		if wrapper, ok := c.(*lendable); ok {
-			raw = wrapper.Conn
-		}
+		raw = c.(*lendable).Conn
 		return nil
 	})
 	return raw, err

@@ -11,27 +11,30 @@ import (
 
 // Options configures a database. The zero value is valid.
 type Options struct {
-	// MarkerTable, if not empty, names a table as "table" or "schema.table". Each
-	// branch inserts a row there, which shows whether it has committed, whatever
-	// happens to its server. The row is deleted a few seconds later. Use it
-	// wherever there are replicas, with the same name on all nodes.
-	//
-	// Create the table first, and grant SELECT, INSERT and DELETE:
+	// MarkerTable names a table as "table" or "schema.table". Each branch inserts
+	// a row there, which shows whether it has committed, whatever happens to its
+	// server. The row is deleted a few seconds later. Use the same name on all
+	// nodes. Open creates the table if it is missing:
 	//
 	//	CREATE TABLE tenet_markers (branch VARCHAR(64) PRIMARY KEY)
+	//
+	// The default is tenet_markers. PostgreSQL keeps outcomes itself, so by default
+	// it gets no table, unless it denies the functions that read them.
 	MarkerTable string
-	// NoFailover states that no replica of the database is ever promoted. Health
-	// then does not report the settings under which a failover can lose a branch.
+	// NoFailover states that no replica of the database is ever promoted. Without
+	// it, Open refuses the settings under which a failover can lose a branch.
 	NoFailover bool
+	// AllowUnsynced accepts a server that does not sync its commits, as with
+	// fsync = off. A crash of that server can break atomicity without a report.
+	AllowUnsynced bool
 }
 
 // OpenDB is [sql.OpenDB] for a database of [Open]. The pool also serves the
-// application's other queries, and the application closes it.
+// application's other queries, and the application closes it. Recovery has one
+// more connection, outside of the pool.
 //
-// With such a pool, recovery has a connection outside of it, each statement is
-// checked, and no unexported field of database/sql is used. The value that
-// [sql.Conn.Raw] passes has a method Unwrap() driver.Conn, which returns the
-// driver's connection.
+// The value that [sql.Conn.Raw] passes has a method Unwrap() driver.Conn, which
+// returns the driver's connection.
 func OpenDB(c driver.Connector, options Options) *sql.DB {
 	return sql.OpenDB(&connector{inner: c, options: options})
 }
@@ -89,21 +92,6 @@ type lendable struct {
 
 // Unwrap returns the driver's connection.
 func (c *lendable) Unwrap() driver.Conn { return c.Conn }
-
-// lend returns a Tx whose calls go to a loan, and a function that undoes that
-// after the Tx has ended.
-func (c *lendable) lend(conn *sql.Conn, l *loan) (tx *sql.Tx, undo func(), err error) {
-	set := func(l *loan) {
-		_ = conn.Raw(func(any) error { // it fails only if conn is closed
-			c.loan = l
-			return nil
-		})
-	}
-	set(l)
-	// With a context that can end, database/sql would close conn while it is lent.
-	tx, err = conn.BeginTx(context.Background(), nil)
-	return tx, func() { set(nil) }, err
-}
 
 func (c *lendable) BeginTx(ctx context.Context, options driver.TxOptions) (driver.Tx, error) {
 	if c.loan != nil {
@@ -187,7 +175,7 @@ func (s lendableStmt) current() (contextStmt, error) {
 	if l == nil {
 		return s.contextStmt, nil
 	}
-	return boundStmt{s.contextStmt, l, s.query}, l.admit(s.query)
+	return boundStmt{s.contextStmt, l}, l.admit(s.query)
 }
 
 func (s lendableStmt) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {

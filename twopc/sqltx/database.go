@@ -6,19 +6,15 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
-	"runtime"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 )
 
 const (
-	// renewAfter is how long recovery keeps one connection. The pool's limits on
-	// the lifetime of a connection apply only when it returns.
-	renewAfter = 2 * time.Second
-	// renewOwnAfter replaces it for a pool of OpenDB, where each renewal connects.
-	renewOwnAfter = 30 * time.Second
+	// renewAfter is how long recovery keeps one connection. The address may lead to
+	// another server by then.
+	renewAfter = 30 * time.Second
 	// reinspectAfter is how often recovery looks at the replicas of one server.
 	reinspectAfter = 5 * time.Second
 	// spareTimeout limits the wait for a connection that is not essential.
@@ -29,19 +25,20 @@ const (
 // connections.
 type database struct {
 	pool *sql.DB
-	// recovery has the connections for recovery. It is pool, unless that is from OpenDB.
-	// It is guarded by reserve.
+	// recovery has the connections for recovery. It is guarded by reserve.
 	recovery *sql.DB
 	options  Options
+	// onlyLists means that nothing may change at the server, as for Inspect.
+	onlyLists bool
 
-	probed  atomic.Bool // dialect, markers and slots are set
-	dialect dialect
-	markers string        // the qualified name of the marker table, or ""
-	slots   chan struct{} // an element for each branch with a connection
-	pooled  atomic.Bool   // a pooler is known to multiplex the connections
-	limit   poolerLimit
-	// findDriver is driverField, except in tests.
-	findDriver func(*sql.Conn) *driver.Conn
+	probed      atomic.Bool // dialect, markerTable, markers and slots are set
+	admitted    atomic.Bool // transactions may begin
+	dialect     dialect
+	markerTable string        // as configured or by default, or "" without markers
+	markers     string        // its qualified name
+	slots       chan struct{} // an element for each branch with a connection
+	pooled      atomic.Bool   // a pooler is known to multiplex the connections
+	limit       poolerLimit
 
 	// reserve holds the connection for recovery while that is idle. Without it,
 	// transactions that wait for the locks of a prepared branch could take all
@@ -60,8 +57,8 @@ type database struct {
 	// latest is the server that has prepared the last branch. It is "" once
 	// recovery has followed it there.
 	latest string
-	// risks and failoverRisks are of the server that recovery has seen last.
-	risks, failoverRisks []string
+	// risks are those of the server that recovery has seen last.
+	risks risks
 }
 
 // reserved is the connection for recovery.
@@ -71,32 +68,26 @@ type reserved struct {
 	since  time.Time
 }
 
-func newDatabase(pool *sql.DB) *database {
-	d := &database{pool: pool, reserve: make(chan reserved, 1), branches: map[string]*branch{}, receipts: map[string]receipt{}}
-	d.recovery = pool
-	d.findDriver = driverField
+func newDatabase(pool *sql.DB, c *connector) *database {
+	d := &database{
+		pool:     pool,
+		recovery: c.recoveryPool(),
+		options:  c.options,
+		reserve:  make(chan reserved, 1),
+		branches: map[string]*branch{},
+		receipts: map[string]receipt{},
+	}
 	d.limit.sessions = poolerSize
 	d.limit.wake = make(chan struct{}, 1)
 	d.reserve <- reserved{}
 	return d
 }
 
-// useConnector applies what OpenDB has added to the pool, if it is from there.
-func (d *database) useConnector() {
-	if c, ok := d.pool.Driver().(*connector); ok {
-		d.options = c.options
-		d.recovery = c.recoveryPool()
-	}
-}
-
-// sharesPool reports whether recovery takes its connection from the application.
-func (d *database) sharesPool() bool { return d.recovery == d.pool }
-
 // connect returns a connection of a pool on which start has succeeded. After a
 // restart of the server, every idle connection fails once.
-func connect(ctx context.Context, pool *sql.DB, take func(context.Context) (*sql.Conn, error), start func(*sql.Conn) error) (*sql.Conn, error) {
+func connect(ctx context.Context, pool *sql.DB, start func(*sql.Conn) error) (*sql.Conn, error) {
 	for retries := pool.Stats().Idle; ; retries-- {
-		conn, err := take(ctx)
+		conn, err := pool.Conn(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -160,21 +151,16 @@ func (d *database) renew(ctx context.Context, old reserved) (reserved, error) {
 		old = reserved{}
 	}
 	if old.conn == nil {
-		return d.reserveAt(ctx, latest)
+		return d.reserveNew(ctx)
 	}
-	period := renewOwnAfter
-	if d.sharesPool() {
-		period = renewAfter
-	}
-	stats := d.recovery.Stats()
-	if time.Since(old.since) < period || stats.InUse == stats.MaxOpenConnections {
+	if time.Since(old.since) < renewAfter {
 		return old, nil
 	}
-	// The old connection is kept until there is another, since the application
-	// may take the last one.
+	// The old connection is kept until there is another, since the server may have
+	// no room for one.
 	waiting, cancel := context.WithTimeout(ctx, spareTimeout)
 	defer cancel()
-	next, err := d.reserveAt(waiting, latest)
+	next, err := d.reserveNew(waiting)
 	if err != nil {
 		old.since = time.Now()
 		return old, nil //nolint:nilerr // the old connection still serves
@@ -184,17 +170,10 @@ func (d *database) renew(ctx context.Context, old reserved) (reserved, error) {
 	return next, nil
 }
 
-// reserveAt takes a connection to a primary. Unless preferred is "", it closes
-// the idle connections to other servers that it meets. A new connection may
-// lead anywhere, because the address decides which server is the database.
-func (d *database) reserveAt(ctx context.Context, preferred string) (r reserved, err error) {
-	idle := d.recovery.Stats().Idle
-	r.conn, err = connect(ctx, d.recovery, d.takeForRecovery, func(conn *sql.Conn) error {
+// reserveNew connects to the primary to which the address leads now.
+func (d *database) reserveNew(ctx context.Context) (r reserved, err error) {
+	r.conn, err = connect(ctx, d.recovery, func(conn *sql.Conn) error {
 		s, err := d.check(ctx, conn)
-		idle--
-		if err == nil && idle >= 0 && preferred != "" && s.id != preferred {
-			return errors.New("the connection leads to an earlier server")
-		}
 		r.server = s.id
 		return err
 	})
@@ -202,152 +181,13 @@ func (d *database) reserveAt(ctx context.Context, preferred string) (r reserved,
 	return r, err
 }
 
-// takeForRecovery takes a connection even from a full pool. All of that pool's
-// queries may be waiting for the locks of a branch that only recovery can finish.
-func (d *database) takeForRecovery(ctx context.Context) (*sql.Conn, error) {
-	pool := d.recovery
-	if pool.Stats().MaxOpenConnections == 0 {
-		return pool.Conn(ctx)
-	}
-	waiting, cancel := context.WithTimeout(ctx, spareTimeout)
-	defer cancel()
-	conn, err := pool.Conn(waiting)
-	if err == nil || waiting.Err() == nil || ctx.Err() != nil {
-		return conn, err
-	}
-	defer raiseMaxOpenConns(pool)()
-	return pool.Conn(ctx)
-}
-
-// raisedPools has the pools whose limit is raised. Two managers that share one
-// must not take each other's limit for the application's.
-var raisedPools sync.Map
-
-// raiseMaxOpenConns makes room for one more connection in a full pool. That wakes
-// no caller who waits already. After restore, the pool closes the next connection
-// that returns.
-func raiseMaxOpenConns(pool *sql.DB) (restore func()) {
-	if _, isRaised := raisedPools.LoadOrStore(pool, true); isRaised {
-		return func() {}
-	}
-	stats := pool.Stats()
-	limit := stats.MaxOpenConnections
-	if limit == 0 || stats.InUse < limit {
-		raisedPools.Delete(pool)
-		return func() {}
-	}
-	raised := stats.OpenConnections + 1
-	pool.SetMaxOpenConns(raised)
-	return func() {
-		if pool.Stats().MaxOpenConnections == raised { // or the application has set another
-			pool.SetMaxOpenConns(limit)
-		}
-		raisedPools.Delete(pool)
-	}
-}
-
-// probe checks the server, unless a check has succeeded before.
-func (d *database) probe(ctx context.Context) error {
-	if d.probed.Load() {
-		return nil
-	}
-	return d.withReserve(ctx, func(*sql.Conn) error { return nil })
-}
-
-// check validates the settings. Its first success sets dialect, markers and slots.
-func (d *database) check(ctx context.Context, conn *sql.Conn) (server, error) {
-	if d.probed.Load() {
-		return d.inspect(ctx, conn)
-	}
-	dialect, err := detect(ctx, conn, &d.pooled)
-	if err != nil {
-		return server{}, err
-	}
-	if err := dialect.checkPrivileges(ctx, conn); err != nil {
-		return server{}, err
-	}
-	d.dialect = dialect
-	d.firstLookForPooler(ctx, conn)
-	s, err := d.inspect(ctx, conn)
-	if err != nil {
-		return s, err
-	}
-	if err := d.findMarkers(ctx, conn); err != nil {
-		return s, err
-	}
-	if err := d.inspectReplicas(ctx, conn, s); err != nil {
-		return s, err
-	}
-	slots := s.capacity
-	if limit := d.pool.Stats().MaxOpenConnections; limit > 0 {
-		if d.sharesPool() {
-			limit--
-		}
-		slots = min(slots, limit)
-	}
-	if slots < 1 {
-		return s, fmt.Errorf("%w: recovery needs a connection of its own: set SetMaxOpenConns and max_connections to at least 2", errUnsuitable)
-	}
-	d.slots = make(chan struct{}, slots)
-	d.probed.Store(true)
-	return s, nil
-}
-
-// inspect fails unless conn leads to a primary, and keeps its risks for Health.
-func (d *database) inspect(ctx context.Context, conn *sql.Conn) (server, error) {
-	s, err := d.dialect.inspect(ctx, conn)
-	if err != nil {
-		return s, err
-	}
-	if d.lacksPoolerLimit() {
-		s.risks = append(s.risks, fmt.Sprintf("SetMaxOpenConns is not set, so at least %d is assumed; %s", poolerSize, poolerAdvice))
-	}
-	if d.sharesPool() && d.findDriver(conn) == nil {
-		s.risks = append(s.risks, "with "+runtime.Version()+", statements of the pool fail in Tx.Stmt: open the pool with sqltx.OpenDB")
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.risks = s.risks
-	return s, nil
-}
-
-const noFailoverAdvice = "or set Options.NoFailover if no replica is ever promoted"
-
-// inspectReplicas keeps the risks of a failover for Health. Recovery does not
-// depend on them, so it fails only with the connection.
-func (d *database) inspectReplicas(ctx context.Context, conn *sql.Conn, s server) error {
-	isRecent := d.inspected.server == s.id && time.Since(d.inspected.at) < reinspectAfter
-	if d.options.NoFailover || isRecent {
-		return nil
-	}
-	risks, err := d.dialect.failoverRisks(ctx, conn, s, d.markers != "")
-	if err != nil {
-		if conn.PingContext(ctx) != nil {
-			return err
-		}
-		risks = []string{fmt.Sprintf("cannot check whether a failover can lose a branch: %v: grant that access, %s", err, noFailoverAdvice)}
-	}
-	d.inspected.server = s.id
-	d.inspected.at = time.Now()
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.failoverRisks = risks
-	return nil
-}
-
-func (d *database) knownRisks() []string {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return slices.Concat(d.risks, d.failoverRisks)
-}
-
-// close returns the reserved connection to the pool.
+// close closes the connection for recovery.
 func (d *database) close() {
 	d.stopCounter()
 	if r := <-d.reserve; r.conn != nil {
 		_ = r.conn.Close() // it fails only if conn is closed
 	}
-	if !d.sharesPool() {
+	if !d.closed {
 		_ = d.recovery.Close() // it has no connection left
 		d.recovery = d.pool    // a transaction that outlasts Close still aborts
 	}

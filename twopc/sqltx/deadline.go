@@ -15,7 +15,7 @@ import (
 // whichever context the function passes.
 func (l *loan) bound(ctx context.Context) context.Context {
 	switch {
-	case l.ended || ctx.Done() == l.ctx.Done():
+	case ctx.Done() == l.ctx.Done():
 		return ctx
 	case ctx == context.Background():
 		return l.ctx
@@ -23,16 +23,6 @@ func (l *loan) bound(ctx context.Context) context.Context {
 	ctx, cancel := context.WithCancel(ctx)
 	context.AfterFunc(l.ctx, cancel)
 	return ctx
-}
-
-// expired returns an error if no statement may begin anymore. database/sql checks
-// only the context that the function passes. lib/pq would send a prepared
-// statement anyway, and a short one ends before its cancellation arrives.
-func (l *loan) expired() error {
-	if l.ended {
-		return nil
-	}
-	return l.ctx.Err()
 }
 
 // watchCopy must precede the preparation of each statement.

@@ -22,12 +22,12 @@ type dialect interface {
 	// inspect fails unless the server is a primary with suitable settings.
 	inspect(context.Context, *sql.Conn) (server, error)
 	// failoverRisks names the settings under which a failover can lose a branch.
-	failoverRisks(ctx context.Context, conn *sql.Conn, s server, hasMarkers bool) ([]string, error)
+	failoverRisks(ctx context.Context, conn *sql.Conn, s server) ([]string, error)
 	// begin starts a branch. modes are those of SET TRANSACTION, or "".
 	begin(ctx context.Context, conn *sql.Conn, branch, modes string) (xid, error)
-	// forgets reports whether an open branch is known to have no changes, at a
-	// server that does not keep such a branch across a restart.
-	forgets(context.Context, *sql.Conn, xid, counted) bool
+	// forgetsReadOnly reports whether the server drops a prepared branch without
+	// changes when it restarts.
+	forgetsReadOnly() bool
 	// endsTransaction reports whether the server would let a query of the
 	// application end the branch.
 	endsTransaction(query string) bool
@@ -39,18 +39,18 @@ type dialect interface {
 	terminate(ctx context.Context, conn *sql.Conn, x xid, isPreparing bool) error
 	// prepare executes the statement last, unless that is "", and prepares a branch.
 	prepare(ctx context.Context, conn *sql.Conn, x xid, last string) (receipt, error)
-	// hasChanges reports whether an open branch is known to have changes.
-	hasChanges(context.Context, *sql.Conn, counted) bool
 	// finish ends a prepared branch. A commit is durable when it returns nil.
 	finish(context.Context, *sql.Conn, xid, receipt, verb) error
 	// isNotFound reports whether the server has responded to finish that it has
 	// no such branch.
 	isNotFound(error) bool
-	// outcome returns nil if the primary can show that a branch which it does not
-	// list has committed. Otherwise it returns errAssumed or errLost.
+	// keepsOutcomes reports whether outcome can work. If not, branches need markers.
+	keepsOutcomes() bool
+	// outcome returns nil if the primary can show that a branch without a marker,
+	// which it does not list, has committed.
 	outcome(context.Context, *sql.Conn, receipt, server) error
 	// awaitReplicas returns nil if that commit is as durable as one that the server
-	// acknowledges. write, if not nil, commits a write.
+	// acknowledges. write commits a write to the marker table, if there is one.
 	awaitReplicas(ctx context.Context, conn *sql.Conn, r receipt, write func() error) error
 	// reusable reports whether a connection that has just finished its branch may
 	// return to the pool. preparing is when it began to prepare the branch.
@@ -65,6 +65,8 @@ type dialect interface {
 	transact(ctx context.Context, conn *sql.Conn, level string, end verb, f func() error) error
 	// writeLevel is the isolation level for changes to markers.
 	writeLevel() string
+	// createMarkers returns the statement that creates a marker table.
+	createMarkers(name string) string
 	// findTable returns the quoted and qualified name of a durable, transactional
 	// table, or sql.ErrNoRows.
 	findTable(ctx context.Context, conn *sql.Conn, name string) (string, error)
@@ -86,7 +88,9 @@ type server struct {
 	hasLog   bool     // MySQL has a binary log, so it can have replicas
 	standbys string   // PostgreSQL's synchronous_standby_names
 	capacity int      // how many branches may be open
-	risks    []string // the settings that put atomicity or locks at risk
+	version  string   // of MySQL or MariaDB
+	unsynced string   // the setting under which a crash can lose a branch, or ""
+	stalls   []string // the settings under which transactions fail or wait
 }
 
 type verb string

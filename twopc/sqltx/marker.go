@@ -9,14 +9,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/tenet-go/tenet/twopc/coordinator"
 )
 
 // A marker is a row with the ID of a branch, which that branch inserts. So the
 // row exists wherever the branch has committed, and nowhere else.
 
 const (
+	defaultMarkerTable = "tenet_markers"
+	markerColumns      = "(branch VARCHAR(64) PRIMARY KEY)"
+
 	maxListedMarkers = 10_000
 	// maxDeletedMarkers limits one statement. In MySQL and MariaDB, a longer one
 	// costs more for each row.
@@ -42,25 +43,45 @@ func (d *database) insertMarker(id string) string {
 	return "INSERT INTO " + d.markers + " (branch) VALUES " + quoteIDs(id)
 }
 
-// findMarkers sets d.markers, and fails if the table cannot serve.
-func (d *database) findMarkers(ctx context.Context, conn *sql.Conn) error {
+// setUpMarkers creates the marker table if one is needed, and fails if it cannot serve.
+func (d *database) setUpMarkers(ctx context.Context, conn *sql.Conn) error {
 	name := d.options.MarkerTable
-	if name == "" {
+	if name == "" && !d.dialect.keepsOutcomes() {
+		name = defaultMarkerTable
+	}
+	if name == "" || d.onlyLists {
 		return nil
 	}
-	err := d.dialect.transact(ctx, conn, readCommitted, rollback, func() (err error) {
-		d.markers, err = d.dialect.findTable(ctx, conn, name)
-		return err
-	})
-	if errors.Is(err, sql.ErrNoRows) {
-		err = errors.New("no such table is visible, or it is not durable and transactional, or branch is not its primary key")
+	d.markerTable = name
+	err := d.findMarkers(ctx, conn)
+	if errors.Is(err, errNoTable) {
+		// The creation also fails if another node is first, so the search decides.
+		creation := exec(ctx, conn, d.dialect.createMarkers(name))
+		err = d.findMarkers(ctx, conn)
+		if err != nil && creation != nil {
+			err = creation
+		}
 	}
 	if err == nil {
 		err = d.dialect.transact(ctx, conn, d.dialect.writeLevel(), rollback, func() error { return d.tryMarkers(ctx, conn) })
 	}
 	if err != nil && conn.PingContext(ctx) == nil {
-		return fmt.Errorf("%w: MarkerTable %q: %w: run CREATE TABLE %s (branch VARCHAR(64) PRIMARY KEY), "+
-			"and grant SELECT, INSERT and DELETE on it", errUnsuitable, name, err, name)
+		return fmt.Errorf("%w: the table for markers: %w: run CREATE TABLE %s %s, and grant SELECT, INSERT and DELETE on it, "+
+			"or name another as schema.table in Options.MarkerTable", errUnsuitable, err, name, markerColumns)
+	}
+	return err
+}
+
+var errNoTable = errors.New("no such table is visible, or it is not durable and transactional, or branch is not its primary key")
+
+// findMarkers sets d.markers.
+func (d *database) findMarkers(ctx context.Context, conn *sql.Conn) error {
+	err := d.dialect.transact(ctx, conn, readCommitted, rollback, func() (err error) {
+		d.markers, err = d.dialect.findTable(ctx, conn, d.markerTable)
+		return err
+	})
+	if errors.Is(err, sql.ErrNoRows) {
+		return errNoTable
 	}
 	return err
 }
@@ -111,7 +132,7 @@ func (d *database) readMarker(ctx context.Context, conn *sql.Conn, id string) er
 	case n > 0:
 		return errors.New("the branch is not prepared, but its marker is not committed yet")
 	}
-	return fmt.Errorf("%w: table %s lacks its marker", errLost, d.options.MarkerTable)
+	return fmt.Errorf("%w: table %s lacks its marker", errLost, d.markerTable)
 }
 
 // writeNothing commits a transaction that replicas must receive, and that leaves
@@ -123,21 +144,13 @@ func (d *database) writeNothing(ctx context.Context, conn *sql.Conn, id string) 
 	})
 }
 
-// A markedDatabase adds the methods for markers. The coordinator takes them as a
-// sign that a branch can look lost only because its marker is deleted.
-type markedDatabase struct{ *database }
-
-func (d *database) asResource() coordinator.Resource {
-	if d.options.MarkerTable == "" {
-		return d
-	}
-	return markedDatabase{d}
-}
+// UsesMarkers is an optional method of a coordinator.Resource. It reports false
+// until a check has succeeded. Recovery reports the reason meanwhile.
+func (d *database) UsesMarkers() bool { return d.probed.Load() && d.markers != "" }
 
 // Markers is an optional method of a coordinator.Resource.
-func (d markedDatabase) Markers(ctx context.Context, prefix string) (ids []string, _ error) {
-	// Until a check has succeeded, recovery reports the reason.
-	if !d.probed.Load() {
+func (d *database) Markers(ctx context.Context, prefix string) (ids []string, _ error) {
+	if !d.UsesMarkers() {
 		return nil, nil
 	}
 	err := d.withSlot(ctx, func(conn *sql.Conn) error {
@@ -150,7 +163,7 @@ func (d markedDatabase) Markers(ctx context.Context, prefix string) (ids []strin
 }
 
 // DeleteMarkers is an optional method of a coordinator.Resource.
-func (d markedDatabase) DeleteMarkers(ctx context.Context, ids []string) error {
+func (d *database) DeleteMarkers(ctx context.Context, ids []string) error {
 	slices.Sort(ids) // so that two nodes do not deadlock
 	return d.withSlot(ctx, func(conn *sql.Conn) error {
 		return d.dialect.transact(ctx, conn, d.dialect.writeLevel(), commit, func() error {
@@ -171,7 +184,7 @@ func (d *database) withSlot(ctx context.Context, f func(*sql.Conn) error) error 
 		return err
 	}
 	defer func() { <-d.slots }()
-	conn, err := connect(ctx, d.pool, d.pool.Conn, func(conn *sql.Conn) error { return conn.PingContext(ctx) })
+	conn, err := connect(ctx, d.pool, func(conn *sql.Conn) error { return conn.PingContext(ctx) })
 	if err != nil {
 		return err
 	}

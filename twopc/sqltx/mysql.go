@@ -80,8 +80,8 @@ func (m *mysql) inspect(ctx context.Context, conn *sql.Conn) (s server, err erro
 	query := "SELECT " + mysqlServer + ", " + m.origin() + ", @@max_connections, @@read_only, version(), " +
 		"@@innodb_flush_log_at_trx_commit, @@log_bin LIMIT 1"
 	var connections int
-	var readOnly, version, flush, binaryLog string
-	if err := conn.QueryRowContext(ctx, query).Scan(&s.id, &s.origin, &connections, &readOnly, &version, &flush, &binaryLog); err != nil {
+	var readOnly, flush, binaryLog string
+	if err := conn.QueryRowContext(ctx, query).Scan(&s.id, &s.origin, &connections, &readOnly, &s.version, &flush, &binaryLog); err != nil {
 		return s, err
 	}
 	if isOn(readOnly) { // a branch that a replica lacks would be taken for finished
@@ -89,24 +89,14 @@ func (m *mysql) inspect(ctx context.Context, conn *sql.Conn) (s server, err erro
 	}
 	s.capacity = connections / 2
 	s.hasLog = isOn(binaryLog)
-	s.risks = mysqlRisks(version, flush, s.hasLog)
+	if flush == "0" || flush == "2" {
+		s.unsynced = "innodb_flush_log_at_trx_commit is " + flush + ", so a crash can lose a prepared branch: set it to 1"
+	}
 	return s, nil
 }
 
 // isOn takes a number or a word, depending on the version.
 func isOn(setting string) bool { return setting != "0" && setting != "OFF" }
-
-func mysqlRisks(version, flush string, binaryLog bool) (risks []string) {
-	if flush == "0" || flush == "2" {
-		risks = append(risks, "innodb_flush_log_at_trx_commit is "+flush+", so a crash can lose a prepared branch: set it to 1")
-	}
-	v, _ := parseVersion(version) // an unknown version counts as old
-	if binaryLog && !strings.Contains(version, "MariaDB") && slices.Compare(v, []int{8, 0, 30}) < 0 {
-		risks = append(risks, "in MySQL "+version+" with log_bin, a crash inside an XA statement can leave the binary log "+
-			"and the data in disagreement: upgrade to 8.0.30 or later")
-	}
-	return risks
-}
 
 func (m *mysql) begin(ctx context.Context, conn *sql.Conn, branch, modes string) (xid, error) {
 	s, err := m.session(ctx, conn)
@@ -125,21 +115,7 @@ func (m *mysql) begin(ctx context.Context, conn *sql.Conn, branch, modes string)
 
 // InnoDB keeps a prepared transaction in its undo log, which one without
 // changes does not have.
-func (m *mysql) forgets(ctx context.Context, conn *sql.Conn, x xid, c counted) bool {
-	if m.hasChanges(ctx, conn, c) {
-		return false
-	}
-	status, err := innodbStatus(ctx, conn)
-	return err == nil && !mayHaveChanges(status, x.connectionID())
-}
-
-func (m *mysql) hasChanges(ctx context.Context, conn *sql.Conn, c counted) bool {
-	if c != countedMatches {
-		return c == countedChanges
-	}
-	s, err := m.session(ctx, conn)
-	return err == nil && s.countsChanges
-}
+func (*mysql) forgetsReadOnly() bool { return true }
 
 // Inside an XA branch, the server refuses COMMIT, ROLLBACK and DDL.
 func (*mysql) endsTransaction(string) bool { return false }
@@ -171,7 +147,7 @@ func (m *mysql) finish(ctx context.Context, conn *sql.Conn, x xid, r receipt, v 
 	statement := "XA " + string(v) + " " + m.quote(x)
 	sent := time.Now()
 	err := exec(ctx, conn, statement)
-	if err == nil && v == commit && r.hasChanges {
+	if err == nil && v == commit && r.markerTable != "" { // the marker is a change
 		m.lastCommit.note(r.server, sent)
 	}
 	if err == nil || !strings.Contains(err.Error(), "XAER_OUTSIDE") && !strings.Contains(err.Error(), "XAER_RMFAIL") {
@@ -191,25 +167,13 @@ func (m *mysql) finish(ctx context.Context, conn *sql.Conn, x xid, r receipt, v 
 
 func (*mysql) isNotFound(err error) bool { return strings.Contains(err.Error(), "XAER_NOTA") }
 
-// The server keeps no outcomes. At the server that has had the branch, a lost
-// response to a commit looks the same as a rollback by someone else. At another
-// one, it also looks the same as a prepare that has never arrived.
-func (*mysql) outcome(_ context.Context, _ *sql.Conn, r receipt, s server) error {
-	switch {
-	case r.refused:
-		return finishedElsewhere{fmt.Errorf("%w: someone else has finished it", errLost)}
-	case r.origin != "" && r.origin != s.origin:
-		return fmt.Errorf("%w, or has committed: server %s has prepared it, and server %s does not list it; %s", errLost, r.origin, s.origin, markerAdvice)
-	}
-	return assume("the server keeps no outcomes")
+// A lost response to a commit looks the same as a rollback by someone else.
+func (*mysql) keepsOutcomes() bool { return false }
+
+// Only a branch of an earlier release, or of another MarkerTable, gets here.
+func (*mysql) outcome(context.Context, *sql.Conn, receipt, server) error {
+	return cannotTell("the server keeps no outcomes")
 }
-
-// finishedElsewhere tells the coordinator that a branch is not lost if another
-// node has taken over its transaction.
-type finishedElsewhere struct{ error }
-
-func (e finishedElsewhere) Unwrap() error        { return e.error }
-func (finishedElsewhere) MayHaveCommitted() bool { return true }
 
 func (m *mysql) prepared(ctx context.Context, conn *sql.Conn) (xids []xid, err error) {
 	var format int64
@@ -256,6 +220,12 @@ func (*mysql) transact(ctx context.Context, conn *sql.Conn, level string, end ve
 
 // With binlog_format = STATEMENT, InnoDB refuses writes at a lower level.
 func (*mysql) writeLevel() string { return repeatableRead }
+
+// The server's default engine may have no transactions.
+func (*mysql) createMarkers(name string) string {
+	quoted := "`" + strings.Replace(name, ".", "`.`", 1) + "`"
+	return "CREATE TABLE IF NOT EXISTS " + quoted + " " + markerColumns + " ENGINE = InnoDB"
+}
 
 // With another primary key, a deletion would scan the table, and wait for each
 // prepared branch.

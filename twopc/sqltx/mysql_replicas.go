@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -54,7 +55,7 @@ func (m *mysql) readReplication(ctx context.Context, conn *sql.Conn) (replicatio
 	return r, read("global_status")
 }
 
-func (m *mysql) failoverRisks(ctx context.Context, conn *sql.Conn, s server, _ bool) ([]string, error) {
+func (m *mysql) failoverRisks(ctx context.Context, conn *sql.Conn, s server) ([]string, error) {
 	if !s.hasLog {
 		return nil, nil
 	}
@@ -69,7 +70,17 @@ func (m *mysql) failoverRisks(ctx context.Context, conn *sql.Conn, s server, _ b
 			return nil, err
 		}
 	}
-	return r.risks(), nil
+	return append(r.risks(), versionRisks(s.version)...), nil
+}
+
+// versionRisks is for a server with replicas.
+func versionRisks(version string) []string {
+	v, _ := parseVersion(version) // an unknown version counts as old
+	if strings.Contains(version, "MariaDB") || slices.Compare(v, []int{8, 0, 30}) >= 0 {
+		return nil
+	}
+	return []string{"in MySQL " + version + ", a crash inside an XA statement can leave the binary log " +
+		"and the data in disagreement: upgrade to 8.0.30 or later"}
 }
 
 // risks names the unsafe settings of a server that has replicas.
@@ -84,7 +95,7 @@ func (r replication) risks() (risks []string) {
 		if _, isInstalled := r[semiSync+"enabled"]; !isInstalled {
 			r[semiSync+"enabled"] = variable{"rpl_semi_sync_source_enabled", "missing"}
 		}
-		add(semiSync+"enabled", "the server does not wait for its replicas", "enable semi-synchronous replication, "+noFailoverAdvice)
+		add(semiSync+"enabled", "the server does not wait for its replicas", "enable semi-synchronous replication")
 		return risks
 	}
 	if r[semiSync+"wait_point"].value != "AFTER_SYNC" {
@@ -128,9 +139,7 @@ func (c *lastCommit) follows(r receipt) bool {
 // awaitReplicas looks for a later write that the server has acknowledged. A
 // replica receives the binary log in order, so it then has the branch's commit.
 //
-// Without a marker table, only the application can make such a write, and it may
-// need the locks of the other branches for that. So the result is errUnconfirmed,
-// with which those commit.
+// Until then the result is errUnconfirmed, with which the other branches commit.
 func (m *mysql) awaitReplicas(ctx context.Context, conn *sql.Conn, r receipt, write func() error) error {
 	if m.lastCommit.follows(r) {
 		return nil
@@ -141,8 +150,6 @@ func (m *mysql) awaitReplicas(ctx context.Context, conn *sql.Conn, r receipt, wr
 		return fmt.Errorf("%w: read the settings of replication: %w", errUnconfirmed, err)
 	case !settings.isSemiSync():
 		return nil // the server promises nothing about replicas
-	case write == nil:
-		return fmt.Errorf("%w: the replica may lack it, until a later transaction has changed this database", errUnconfirmed)
 	case !settings.isOn(semiSync+"clients") || settings.isOn(semiSync+"wait_sessions"):
 		// Each write that times out would leave a session at the server.
 		return fmt.Errorf("%w: the server is waiting for a replica", errUnconfirmed)

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"database/sql"
 	"fmt"
-	"reflect"
 	"strings"
 	"time"
 )
@@ -50,9 +49,6 @@ type session struct {
 	name   string // CONNECTION_ID-NONCE
 	server string
 	origin string
-	// countsChanges means that the count of an UPDATE is known to omit the rows
-	// that have kept their values.
-	countsChanges bool
 }
 
 func (x xid) connectionID() string {
@@ -62,25 +58,7 @@ func (x xid) connectionID() string {
 
 // session caches the results of nameSession.
 func (m *mysql) session(ctx context.Context, conn *sql.Conn) (session, error) {
-	return m.sessions.get(conn, func() (session, error) {
-		s, err := m.nameSession(ctx, conn)
-		s.countsChanges = countsChanges(conn)
-		return s, err
-	})
-}
-
-// countsChanges reports whether clientFoundRows is known to be off. The server
-// does not show that flag, so this reads the driver's configuration. With another
-// driver or a wrapper, forgets queries the server instead.
-func countsChanges(conn *sql.Conn) bool {
-	v := structOf(conn, mysqlDriver)
-	for _, name := range []string{"cfg", "ClientFoundRows"} {
-		if v.Kind() != reflect.Struct {
-			return false
-		}
-		v = reflect.Indirect(v.FieldByName(name))
-	}
-	return v.Kind() == reflect.Bool && !v.Bool()
+	return m.sessions.get(conn, func() (session, error) { return m.nameSession(ctx, conn) })
 }
 
 // nameSession takes a user lock with the session's name, for the rest of the
@@ -188,27 +166,6 @@ func mayHoldPrepared(status, connectionID string) bool {
 		}
 	}
 	return isIncomplete(status)
-}
-
-// mayHaveChanges reports false only if InnoDB's status has the complete list of
-// transactions, and each one with changes belongs to someone else. A session that
-// has used no table is not in that list.
-func mayHaveChanges(status, connectionID string) bool {
-	_, list, found := strings.Cut(status, "\nLIST OF TRANSACTIONS FOR EACH SESSION:")
-	if !found || isIncomplete(status) {
-		return true
-	}
-	for _, transaction := range strings.Split(list, "\n---TRANSACTION ")[1:] {
-		// The text of a statement follows the thread ID.
-		counters, thread, hasThread := strings.Cut(transaction, " thread id ")
-		// A transaction without a session is prepared, or left by a crash.
-		isDetached := strings.Contains(counters, "(PREPARED)") || strings.Contains(counters, "recovered trx")
-		isOthers := isDetached || hasThread && !strings.HasPrefix(thread, connectionID+",")
-		if strings.Contains(counters, "undo log entries") && !isOthers {
-			return true
-		}
-	}
-	return false
 }
 
 func isIncomplete(status string) bool {

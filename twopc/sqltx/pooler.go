@@ -68,7 +68,7 @@ func (d *database) firstLookForPooler(ctx context.Context, conn *sql.Conn) {
 	if !d.mayHidePooler() {
 		return
 	}
-	// The application may be using all other connections.
+	// The server may have no room for it.
 	waiting, cancel := context.WithTimeout(ctx, spareTimeout)
 	defer cancel()
 	other, err := d.recovery.Conn(waiting)

@@ -44,7 +44,7 @@ func TestOnlyASharedSessionShowsAPooler(t *testing.T) {
 		{server: "a", pid: 8}: false,
 		{server: "b", pid: 7}: false,
 	} {
-		d := newDatabase(nil)
+		d := newTestDatabase(t, down{}, Options{})
 		d.dialect = new(postgres)
 		d.lookForPooler(t.Context(), connect(backend{server: "a", pid: 7}), connect(other))
 		require.Equal(t, isPooled, d.pooled.Load(), "%+v", other)

@@ -85,10 +85,10 @@ func (p *postgres) inspect(ctx context.Context, conn *sql.Conn) (s server, err e
 	s.origin = s.id
 	s.capacity = min(prepared, connections/2)
 	if fsync != "on" {
-		s.risks = append(s.risks, "fsync is off, so a power failure can lose a prepared branch: set fsync = on")
+		s.unsynced = "fsync is off, so a power failure can lose a prepared branch: set fsync = on"
 	}
 	if s.standbys != "" {
-		s.risks = append(s.risks, missingForStandbys(ctx, conn)...)
+		s.stalls = missingForStandbys(ctx, conn)
 	}
 	return s, nil
 }
@@ -105,10 +105,7 @@ func (p *postgres) begin(ctx context.Context, conn *sql.Conn, branch, modes stri
 }
 
 // PostgreSQL keeps a prepared transaction even if it has no changes.
-func (*postgres) forgets(context.Context, *sql.Conn, xid, counted) bool { return false }
-
-// Only MySQL depends on the answer.
-func (*postgres) hasChanges(context.Context, *sql.Conn, counted) bool { return false }
+func (*postgres) forgetsReadOnly() bool { return false }
 
 func (*postgres) rollback(ctx context.Context, conn *sql.Conn, _ xid) error {
 	return exec(ctx, conn, "ROLLBACK")
@@ -188,6 +185,10 @@ func (*postgres) transact(ctx context.Context, conn *sql.Conn, level string, end
 
 // At a higher level, two nodes that delete the same marker would conflict.
 func (*postgres) writeLevel() string { return readCommitted }
+
+func (*postgres) createMarkers(name string) string {
+	return "CREATE TABLE IF NOT EXISTS " + name + " " + markerColumns
+}
 
 // findTable qualifies the name, since the application may change search_path.
 func (*postgres) findTable(ctx context.Context, conn *sql.Conn, name string) (table string, err error) {

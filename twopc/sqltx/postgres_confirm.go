@@ -56,12 +56,11 @@ func (p *postgres) positionColumn() string {
 	return currentPosition
 }
 
+func (p *postgres) keepsOutcomes() bool { return p.hasHistory }
+
 func (p *postgres) outcome(ctx context.Context, conn *sql.Conn, r receipt, s server) error {
 	if r.number == 0 || !p.hasStatus {
-		if r.refused {
-			return finishedElsewhere{fmt.Errorf("%w: someone else has finished it", errLost)}
-		}
-		return assume("its transaction ID is unknown")
+		return cannotTell("its transaction ID is unknown")
 	}
 	if !p.hasHistory {
 		r.position = "" // another node may have had the privileges
@@ -82,10 +81,10 @@ func (p *postgres) outcome(ctx context.Context, conn *sql.Conn, r receipt, s ser
 	case "in progress":
 		return fmt.Errorf("transaction %d is not prepared, but still in progress", r.number)
 	case "":
-		return assume("the server has forgotten the status of its transaction")
+		return cannotTell("the server has forgotten the status of its transaction")
 	}
 	if r.position == "" && r.origin != s.origin {
-		return assume("a restart cannot be told from a failover")
+		return cannotTell("a restart cannot be told from a failover")
 	}
 	return nil
 }
@@ -120,7 +119,7 @@ type history struct {
 // without a shared archive can get the same number, which passes for a restart.
 func checkHistory(ctx context.Context, conn *sql.Conn, r receipt) error {
 	if r.position == "" {
-		return nil // with standbys, Health reports that the server has no such evidence
+		return nil // outcome then trusts only the server that has prepared the branch
 	}
 	query := "SELECT " + postgresServer + ", " + currentTimeline + ", pg_last_xact_replay_timestamp() IS NOT NULL, " +
 		"COALESCE(pg_last_wal_replay_lsn() < " + literal(r.position) + ", false)"

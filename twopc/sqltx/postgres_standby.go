@@ -15,10 +15,9 @@ import (
 func missingForStandbys(ctx context.Context, conn *sql.Conn) (risks []string) {
 	const query = "SELECT " +
 		"(SELECT bool_and(has_function_privilege(oid, 'EXECUTE')) FROM pg_catalog.pg_proc WHERE proname = 'pg_logical_emit_message'), " +
-		"has_table_privilege('pg_catalog.pg_stat_replication', 'SELECT'), " +
-		"EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = 'pg_read_all_stats' AND pg_has_role(oid, 'USAGE'))"
-	var canWrite, seesStandbys, seesProgress bool
-	if err := conn.QueryRowContext(ctx, query).Scan(&canWrite, &seesStandbys, &seesProgress); err != nil {
+		"has_table_privilege('pg_catalog.pg_stat_replication', 'SELECT')"
+	var canWrite, seesStandbys bool
+	if err := conn.QueryRowContext(ctx, query).Scan(&canWrite, &seesStandbys); err != nil {
 		return []string{fmt.Sprintf("cannot check the privileges that synchronous standbys need: %v", err)}
 	}
 	const fails = "with synchronous standbys, no branch can be prepared or committed: "
@@ -28,32 +27,31 @@ func missingForStandbys(ctx context.Context, conn *sql.Conn) (risks []string) {
 	if !seesStandbys {
 		risks = append(risks, fails+"grant SELECT on pg_stat_replication")
 	}
-	if !seesProgress {
-		risks = append(risks, "the progress of the synchronous standbys is hidden, so a commit whose wait for them "+
-			"is canceled can count as replicated: grant pg_read_all_stats")
-	}
 	return risks
 }
 
-func (p *postgres) failoverRisks(ctx context.Context, conn *sql.Conn, s server, hasMarkers bool) (risks []string, _ error) {
+func (*postgres) failoverRisks(ctx context.Context, conn *sql.Conn, s server) (risks []string, _ error) {
 	if s.standbys == "" {
 		if found, err := hasStandby(ctx, conn); !found {
 			return nil, err
 		}
 		risks = append(risks, "synchronous_standby_names is empty, so the server does not wait for its standbys, "+
-			"and a failover can lose a branch: set it, "+noFailoverAdvice)
+			"and a failover can lose a branch: set it")
 	}
+	const query = "SELECT current_setting('synchronous_commit'), " +
+		"EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = 'pg_read_all_stats' AND pg_has_role(oid, 'USAGE'))"
 	var level string
-	if err := conn.QueryRowContext(ctx, "SELECT current_setting('synchronous_commit')").Scan(&level); err != nil {
+	var seesProgress bool
+	if err := conn.QueryRowContext(ctx, query).Scan(&level, &seesProgress); err != nil {
 		return nil, err
 	}
 	if level == "off" || level == "local" {
 		risks = append(risks, "synchronous_commit is "+level+", so the server does not wait for its standbys, "+
 			"and a failover can lose a branch: set it to on")
 	}
-	if !p.hasHistory && !hasMarkers {
-		risks = append(risks, "txid_status, pg_walfile_name or a related function is not available, so a branch that a failover loses "+
-			"can count as committed: set Options.MarkerTable, or grant EXECUTE on the functions for transaction IDs and the write-ahead log")
+	if s.standbys != "" && !seesProgress {
+		risks = append(risks, "the progress of the synchronous standbys is hidden, so a commit whose wait for them "+
+			"is canceled can count as replicated: grant pg_read_all_stats")
 	}
 	return risks, nil
 }
@@ -97,8 +95,8 @@ func awaitStandbys(ctx context.Context, conn *sql.Conn) error {
 		progress = "write_lsn"
 	}
 	// Without pg_read_all_stats, only a standby's name is visible. The write is then
-	// the only evidence, which assumes that nobody else has canceled it. Health
-	// reports that.
+	// the only evidence, which assumes that nobody else has canceled it. So
+	// failoverRisks asks for that role.
 	query := "SELECT COALESCE(application_name, '') FROM pg_catalog.pg_stat_replication " +
 		"WHERE state IS NULL OR sync_priority > 0 AND " + progress + " >= " + literal(position)
 	var name string

@@ -3,7 +3,7 @@
 // and embeds a [coordinator.Coordinator], which recovers from crashes.
 //
 //	orders := sqltx.OpenDB(ordersConnector, sqltx.Options{})
-//	stock := sqltx.OpenDB(stockConnector, sqltx.Options{MarkerTable: "tenet_markers"})
+//	stock := sqltx.OpenDB(stockConnector, sqltx.Options{})
 //	m, err := sqltx.Open(ctx, coordinator.Config{Dir: "data", Name: "shop"},
 //		map[string]*sql.DB{"orders": orders, "stock": stock})
 //	err = m.Run(ctx, func(ctx context.Context, tx *sqltx.Tx) error {
@@ -17,11 +17,6 @@
 // Transactions are atomic, but not isolated across databases: a reader can see
 // one database committed and another not yet. Only a deadline ends a deadlock
 // across databases. See [docs/build/transactions.md].
-//
-// Open also accepts a pool of [sql.Open]. To lend its connections, each branch
-// then overwrites unexported fields of database/sql through unsafe pointers.
-// If a later version of Go lacks those fields, statements that were prepared on
-// the pool fail, and [Manager.Health] reports it. Such a pool has no [Options].
 //
 // [docs/build/transactions.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/transactions.md
 package sqltx
@@ -61,12 +56,12 @@ type Tx struct {
 
 // Open starts a coordinator for the databases and for any config.Resources. A
 // name must mean the same database on all nodes and across restarts. Configure
-// the pools first. Prefer those of [OpenDB]: recovery reserves a connection of any
-// other pool, and exceeds SetMaxOpenConns by one to replace it while that is full.
+// the pools first. They must be from [OpenDB].
 //
 // Open fails if a database cannot take part, as with max_prepared_transactions
-// = 0. If it cannot connect within 2 s, even because of a wrong password, the
-// check is postponed, and Run and Health report the error.
+// = 0, or if its settings let a crash or a failover break atomicity: see
+// [Options]. If it cannot connect within 2 s, even because of a wrong password,
+// the check is postponed, and Run and Health report the error.
 func Open(ctx context.Context, config coordinator.Config, databases map[string]*sql.DB) (*Manager, error) {
 	m, err := newManager(&config, databases)
 	if err != nil {
@@ -94,6 +89,9 @@ func Inspect(ctx context.Context, config coordinator.Config, databases map[strin
 		return nil, err
 	}
 	defer m.release()
+	for _, d := range m.databases {
+		d.onlyLists = true
+	}
 	return coordinator.Inspect(ctx, config)
 }
 
@@ -106,24 +104,28 @@ func newManager(config *coordinator.Config, pools map[string]*sql.DB) (*Manager,
 	var wrong []error
 	for _, name := range m.names {
 		pool := pools[name]
-		switch {
-		case pool == nil:
+		if pool == nil {
 			wrong = append(wrong, fmt.Errorf("sqltx: database %q is nil", name))
+			continue
+		}
+		c, isOwn := pool.Driver().(*connector)
+		if !isOwn {
+			wrong = append(wrong, fmt.Errorf("sqltx: database %q: the statements of this pool cannot be checked: "+
+				"open it with sqltx.OpenDB, from the driver's Connector", name))
+			continue
+		}
+		switch table := c.options.MarkerTable; {
 		case resources[name] != nil:
 			wrong = append(wrong, fmt.Errorf("sqltx: %q is also in Config.Resources: use another name", name))
 		case seen[pool]:
 			wrong = append(wrong, fmt.Errorf("sqltx: database %q shares its *sql.DB with another: list each once", name))
-		}
-		seen[pool] = true
-		m.databases[name] = newDatabase(pool)
-		if pool != nil {
-			m.databases[name].useConnector()
-		}
-		resources[name] = m.databases[name].asResource()
-		if table := m.databases[name].options.MarkerTable; table != "" && !validMarkerTable.MatchString(table) {
+		case table != "" && !validMarkerTable.MatchString(table):
 			wrong = append(wrong, fmt.Errorf("sqltx: database %q: invalid MarkerTable %q: use table or schema.table, "+
 				"each of up to 63 letters, digits and underscores", name, table))
 		}
+		seen[pool] = true
+		m.databases[name] = newDatabase(pool, c)
+		resources[name] = m.databases[name]
 	}
 	if len(wrong) > 0 {
 		m.release()
@@ -140,7 +142,7 @@ func (m *Manager) probe(ctx context.Context) error {
 	var probes sync.WaitGroup
 	for i, name := range m.names {
 		probes.Go(func() {
-			if err := m.databases[name].probe(ctx); errors.Is(err, errUnsuitable) {
+			if err := m.databases[name].admit(ctx); errors.Is(err, errUnsuitable) {
 				errs[i] = fmt.Errorf("sqltx: database %q: %w", name, err)
 			}
 		})
@@ -194,7 +196,8 @@ func (m *Manager) RunTx(ctx context.Context, options sql.TxOptions, f func(ctx c
 }
 
 // Health is [coordinator.Coordinator.Health]. Its problems also name the settings
-// of each database that put atomicity at risk, or can keep a branch prepared.
+// of each database that can keep a branch prepared, and those that Open would
+// refuse, such as a new asynchronous replica.
 func (m *Manager) Health(ctx context.Context) host.Health {
 	h := m.Coordinator.Health(ctx)
 	for _, name := range m.names {

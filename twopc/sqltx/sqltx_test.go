@@ -63,42 +63,6 @@ END OF INNODB MONITOR OUTPUT`
 	require.True(t, mayHoldPrepared(strings.TrimSuffix(status, "OUTPUT"), "7"))
 }
 
-func TestMayHaveChanges(t *testing.T) {
-	const status = `
-LIST OF TRANSACTIONS FOR EACH SESSION:
----TRANSACTION 31, ACTIVE (PREPARED) 0 sec recovered trx
-2 lock struct(s), heap size 1128, 1 row lock(s), undo log entries 1
----TRANSACTION 32, ACTIVE 0 sec
-2 lock struct(s), heap size 1128, 1 row lock(s)
-MariaDB thread id 7, OS thread handle 1
----TRANSACTION 33, ACTIVE 0 sec
-2 lock struct(s), heap size 1128, 1 row lock(s), undo log entries 1
-MySQL thread id 71, OS thread handle 2
-END OF INNODB MONITOR OUTPUT`
-	require.True(t, mayHaveChanges(status, "71"))
-	require.False(t, mayHaveChanges(status, "7"))
-	require.False(t, mayHaveChanges(status, "8"), "it has used no table")
-	require.True(t, mayHaveChanges("... truncated...\n"+status, "7"))
-	for _, word := range []string{"thread id", "LIST OF"} {
-		require.True(t, mayHaveChanges(strings.ReplaceAll(status, word, "other"), "8"), "a format without %q proves nothing", word)
-	}
-}
-
-func TestCountOf(t *testing.T) {
-	for query, want := range map[string]counted{
-		"-- name: Add :exec\ninsert INTO t VALUES (1)": countedChanges,
-		"DELETE FROM t":              countedChanges,
-		"/* a */ UPDATE t SET a = a": countedMatches,
-		"INSERT INTO t VALUES (1) on duplicate key update a = a": countedMatches,
-		"SELECT 1 INTO @a":          countedNothing,
-		"REPLACE INTO t VALUES (1)": countedNothing,
-		"CALL p()":                  countedNothing,
-		"":                          countedNothing,
-	} {
-		require.Equal(t, want, countOf(query), query)
-	}
-}
-
 func TestHistory(t *testing.T) {
 	r := receipt{evidence: evidence{origin: "a", timeline: 3}}
 	for h, isValid := range map[history]bool{
@@ -117,7 +81,7 @@ func TestHistory(t *testing.T) {
 
 // Other nodes have finished all branches but the oldest.
 func TestReceiptsAreBounded(t *testing.T) {
-	d := newDatabase(nil)
+	d := newTestDatabase(t, down{}, Options{})
 	for i := range 2 * keptReceipts {
 		d.setReceipt(strconv.Itoa(i), receipt{preparing: time.Unix(int64(i), 0)})
 	}
@@ -129,9 +93,10 @@ func TestReceiptsAreBounded(t *testing.T) {
 
 // A call of Commit after dropReceipts leaves a receipt without evidence.
 func TestALoggedReceiptReplacesAnEmptyOne(t *testing.T) {
-	d := newDatabase(nil)
+	d := newTestDatabase(t, down{}, Options{})
 	d.noteGone("id", server{id: "primary"})
-	<-d.reserve // so that the call ends before it needs a server
+	held := <-d.reserve // so that the call ends before it needs a server
+	defer func() { d.reserve <- held }()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	logged := evidence{origin: "1", markerTable: "markers"}
@@ -139,20 +104,47 @@ func TestALoggedReceiptReplacesAnEmptyOne(t *testing.T) {
 	require.Equal(t, logged, d.receipt("id").evidence)
 }
 
-// The coordinator excuses some losses at a resource that has the methods for markers.
-func TestOnlyADatabaseWithATableHasMarkers(t *testing.T) {
-	for _, table := range []string{"", "markers"} {
-		pool := OpenDB(nil, Options{MarkerTable: table})
-		var config coordinator.Config
-		m, err := newManager(&config, map[string]*sql.DB{"a": pool})
+func TestNoCommitIsAssumed(t *testing.T) {
+	unmarked := receipt{evidence: evidence{origin: "a"}}
+	for _, d := range []dialect{&mysql{}, &postgres{}} {
+		require.False(t, d.keepsOutcomes())
+		require.ErrorIs(t, d.outcome(t.Context(), nil, unmarked, server{origin: "a"}), errLost)
+	}
+}
+
+// risky is a server that does not sync, and has an asynchronous replica.
+type risky struct{ dialect }
+
+func (risky) inspect(context.Context, *sql.Conn) (server, error) {
+	return server{id: "a", unsynced: "unsynced", stalls: []string{"stalls"}}, nil
+}
+
+func (risky) failoverRisks(context.Context, *sql.Conn, server) ([]string, error) {
+	return []string{"asynchronous"}, nil
+}
+
+func TestEachRiskNeedsItsOwnConsent(t *testing.T) {
+	for options, refusal := range map[Options]string{
+		{}:                                      "unsynced, .*AllowUnsynced.*; asynchronous, .*NoFailover",
+		{NoFailover: true}:                      "commit: unsynced, [^;]*$",
+		{AllowUnsynced: true}:                   "commit: asynchronous, [^;]*$",
+		{NoFailover: true, AllowUnsynced: true}: "",
+	} {
+		d := newTestDatabase(t, down{}, options)
+		d.dialect = risky{}
+		s, err := d.inspect(t.Context(), nil)
 		require.NoError(t, err)
-		m.release()
-		require.NoError(t, pool.Close())
-		_, hasMarkers := config.Resources["a"].(interface {
-			Markers(context.Context, string) ([]string, error)
-			DeleteMarkers(context.Context, []string) error
-		})
-		require.Equal(t, table != "", hasMarkers)
+		require.NoError(t, d.inspectReplicas(t.Context(), nil, s))
+		d.probed.Store(true)
+
+		err = d.admit(t.Context())
+		if refusal == "" {
+			require.NoError(t, err)
+			require.Equal(t, []string{"stalls"}, d.knownRisks())
+			continue
+		}
+		require.ErrorIs(t, err, errUnsuitable)
+		require.Regexp(t, refusal, err)
 	}
 }
 
@@ -165,12 +157,10 @@ func TestIsListed(t *testing.T) {
 	}
 }
 
-func TestRisks(t *testing.T) {
-	require.Regexp(t, "upgrade to 8.0.30", mysqlRisks("8.0.29", "1", true))
-	require.Regexp(t, "innodb_flush_log_at_trx_commit is 2", mysqlRisks("8.4.2", "2", true))
-	require.Empty(t, mysqlRisks("5.7.44", "1", false))
-	require.Empty(t, mysqlRisks("8.0.30", "1", true))
-	require.Empty(t, mysqlRisks("10.11.6-MariaDB", "1", true))
+func TestVersionRisks(t *testing.T) {
+	require.Regexp(t, "upgrade to 8.0.30", versionRisks("8.0.29"))
+	require.Empty(t, versionRisks("8.0.30"))
+	require.Empty(t, versionRisks("10.11.6-MariaDB"))
 }
 
 func TestRisksOfReplication(t *testing.T) {
@@ -215,17 +205,6 @@ func TestRequiredStandbys(t *testing.T) {
 	}
 }
 
-// It fails if database/sql changes the field that statements of the pool need.
-func TestDriverField(t *testing.T) {
-	l := &loan{}
-	pool := sql.OpenDB(l)
-	conn, err := pool.Conn(t.Context())
-	require.NoError(t, err)
-	require.NotNil(t, driverField(conn))
-	require.Same(t, l, *driverField(conn))
-	require.NoError(t, errors.Join(conn.Close(), pool.Close()))
-}
-
 func TestVersions(t *testing.T) {
 	for version, suitable := range map[string]bool{
 		"5.7.7-log": true, "8.4.0": true, "10.5.2-MariaDB": true, "10.11.6-MariaDB-0+deb12u1": true,
@@ -258,12 +237,27 @@ func (down) Driver() driver.Driver { return nil }
 
 func (down) Connect(context.Context) (driver.Conn, error) { return nil, errDown }
 
+func newTestDatabase(t *testing.T, c driver.Connector, options Options) *database {
+	pool := OpenDB(struct{ driver.Connector }{c}, options)
+	d := newDatabase(pool, pool.Driver().(*connector))
+	t.Cleanup(func() {
+		d.close()
+		require.NoError(t, pool.Close())
+	})
+	return d
+}
+
 func TestOpen(t *testing.T) {
-	db := sql.OpenDB(down{})
+	db := OpenDB(down{}, Options{})
 	defer func() { require.NoError(t, db.Close()) }()
-	config := coordinator.Config{Dir: t.TempDir(), Resources: map[string]coordinator.Resource{"a": newDatabase(db)}}
+	config := coordinator.Config{Dir: t.TempDir(), Resources: map[string]coordinator.Resource{"a": newTestDatabase(t, down{}, Options{})}}
 	_, err := Open(t.Context(), config, map[string]*sql.DB{"a": db, "b": db, "c": nil})
 	require.Regexp(t, `"a" is also in.*\n.*"b" shares.*\n.*"c" is nil`, err)
+
+	foreign := sql.OpenDB(down{})
+	_, err = Open(t.Context(), config, map[string]*sql.DB{"b": foreign})
+	require.ErrorContains(t, err, "open it with sqltx.OpenDB")
+	require.NoError(t, foreign.Close())
 
 	misnamed := OpenDB(down{}, Options{MarkerTable: "my markers"})
 	_, err = Open(t.Context(), config, map[string]*sql.DB{"b": misnamed})
