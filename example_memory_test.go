@@ -44,11 +44,13 @@ func ExampleStartLocks_inMemory() {
 	if err != nil {
 		log.Panic(err)
 	}
-	defer func() { _ = locks.Shutdown(ctx) }() // which releases the lock
+	defer func() { _ = locks.Shutdown(ctx) }()
 
-	if _, err := locks.Lock(ctx, "report"); err != nil {
+	held, err := locks.Lock(ctx, "report")
+	if err != nil {
 		log.Panic(err)
 	}
+	defer func() { _ = held.Unlock(ctx) }() // Shutdown would wait for this
 	_, err = locks.TryLock(ctx, "report")
 	fmt.Println("busy:", errors.Is(err, lock.ErrBusy))
 	// Output: busy: true

@@ -210,6 +210,7 @@ func TestLocksOutlastFullDisks(t *testing.T) {
 		successor, err := nodes[1].Lock(background, "job")
 		require.NoError(t, err)
 		require.Greater(t, successor.Token(), held.Token())
+		require.NoError(t, successor.Unlock(background))
 	})
 }
 

@@ -56,7 +56,7 @@ var callers = map[string]func(tenet.Config) (tenet.Service, calls, error){
 	},
 	"locks": func(c tenet.Config) (tenet.Service, calls, error) {
 		s, err := tenet.StartLocks(background, c, lock.Config{})
-		return s, calls{"lock": func(ctx context.Context) error { return second(s.TryLock(ctx, "l")) }}, err
+		return s, calls{"lock": func(ctx context.Context) error { return untilShutdown(s.TryLock(ctx, "l")) }}, err
 	},
 	"counter": func(c tenet.Config) (tenet.Service, calls, error) {
 		s, err := tenet.StartCounter(background, c, counter.Config{})

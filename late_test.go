@@ -501,8 +501,7 @@ func TestHealthyClustersReportNoLateCalls(t *testing.T) {
 			})
 		}, 1},
 		"waits for a lock": {"locks", func(c *watchedCluster) *traffic {
-			_, err := c.dialLocks().Lock(background, "taken")
-			require.NoError(c.t, err)
+			require.NoError(c.t, untilShutdown(c.dialLocks().Lock(background, "taken")))
 			wait := func(l *lock.Locks) call {
 				return func(ctx context.Context) error {
 					_, err := l.Lock(ctx, "taken")

@@ -54,6 +54,7 @@ func TestLockServerWaitsOutTheLongestTTL(t *testing.T) {
 		require.NoError(t, err)
 		require.ErrorIs(t, held.Context().Err(), context.Canceled)
 		require.Greater(t, next.Token(), held.Token())
+		require.NoError(t, next.Unlock(background))
 		require.NoError(t, server.Shutdown(background))
 	})
 }
@@ -97,7 +98,7 @@ func TestInitWaitsForEarlierHolders(t *testing.T) {
 				network.Isolate("worker")
 				require.NoError(t, old.Shutdown(background))
 
-				_, err = create().Lock(t.Context(), "payroll")
+				err = untilShutdown(create().Lock(t.Context(), "payroll"))
 				require.NoError(t, err)
 				require.Error(t, held.Context().Err(), "the lock has two holders")
 			})
@@ -171,7 +172,7 @@ func TestARestoredLockServiceWaitsForEarlierHolders(t *testing.T) {
 					require.NoError(t, err)
 					require.Contains(t, strings.Join(status.Problems(), "; "), "in its first 1m0s")
 				}
-				_, err = s.Lock(t.Context(), "payroll")
+				err = untilShutdown(s.Lock(t.Context(), "payroll"))
 				require.NoError(t, err)
 				require.Error(t, held.Context().Err(), "the lock has two holders")
 
@@ -199,7 +200,7 @@ func TestAClientCannotExceedTheLongestTTL(t *testing.T) {
 		lockFor := func(ttl time.Duration) error {
 			locks, err := lock.New(conn, lock.Config{TTL: ttl})
 			require.NoError(t, err)
-			_, err = locks.Lock(t.Context(), "a")
+			err = untilShutdown(locks.Lock(t.Context(), "a"))
 			require.NoError(t, locks.Close(t.Context()))
 			return err
 		}

@@ -80,11 +80,11 @@ func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error)
 // cluster to stop have no majority, and would otherwise wait forever.
 const releaseTimeout = 5 * time.Second
 
-// Shutdown fails this client's waiting requests, cancels the functions of
-// [lock.Held.Run], and waits for them. It then releases the client's locks, and
-// stops the node gracefully: see [Service].
+// Shutdown fails this client's waiting requests, cancels the work under its locks,
+// and waits for the functions of [lock.Held.Run], and for Unlock of the other locks.
+// It then stops the node gracefully: see [Service].
 //
-// If ctx ends while such a function runs, the node stops without releasing its
+// If ctx ends while such work runs, the node stops without releasing its
 // lock. Shutdown also gives up a release 2 seconds after ctx ends, or after about
 // 7 seconds. In both cases it returns an error, and the locks stay held until their
 // TTL expires.

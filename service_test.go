@@ -61,7 +61,7 @@ var services = map[string]starter{
 	},
 	"locks": func(c tenet.Config) (tenet.Service, func() error, error) {
 		s, err := tenet.StartLocks(background, c, lock.Config{})
-		return s, func() error { return second(s.RLock(background, "l")) }, err
+		return s, func() error { return untilShutdown(s.RLock(background, "l")) }, err
 	},
 	"counter": func(c tenet.Config) (tenet.Service, func() error, error) {
 		s, err := tenet.StartCounter(background, c, counter.Config{})
@@ -175,12 +175,14 @@ func TestTheLastNodeOfALockServiceStops(t *testing.T) {
 		network, start := transporttest.NewLocal(1), services["locks"]
 		first, _, err := start(simulated(1, 2, disktest.New(1), network))
 		require.NoError(t, err)
-		last, acquire, err := start(simulated(2, 2, disktest.New(2), network))
+		last, err := tenet.StartLocks(background, simulated(2, 2, disktest.New(2), network), lock.Config{TTL: 30 * time.Second})
 		require.NoError(t, err)
-		require.NoError(t, acquire())
+		held, err := last.Lock(background, "l")
+		require.NoError(t, err)
 		require.NoError(t, first.Shutdown(background))
 		ctx, cancel := context.WithTimeout(background, time.Minute)
 		defer cancel()
+		require.ErrorIs(t, held.Unlock(inTenSeconds(t)), tenet.ErrUnknown)
 		require.ErrorContains(t, last.Shutdown(ctx), "until its TTL expires")
 		require.NoError(t, ctx.Err())
 	})
@@ -329,4 +331,12 @@ func TestBackupOfAStoreCanBeRestored(t *testing.T) {
 		require.Equal(t, 1, found.Value)
 		require.NoError(t, restored.Shutdown(background))
 	})
+}
+
+// untilShutdown takes the results of a request for a lock, and unlocks it when a shutdown asks for that.
+func untilShutdown(held *lock.Held, err error) error {
+	if err == nil {
+		context.AfterFunc(held.Context(), func() { _ = held.Unlock(background) }) // Shutdown repeats a release that fails
+	}
+	return err
 }

@@ -137,8 +137,8 @@ func TestVerifyLocks(t *testing.T) {
 			return tenet.StartLocks(background, c, lock.Config{TTL: time.Duration(c.ID) * time.Minute})
 		}
 		checkVerify(t, start, func(s *tenet.Locks, round int) {
-			require.NoError(t, second(s.Lock(background, fmt.Sprint("exclusive", round))))
-			require.NoError(t, second(s.RLock(background, "shared")))
+			require.NoError(t, untilShutdown(s.Lock(background, fmt.Sprint("exclusive", round))))
+			require.NoError(t, untilShutdown(s.RLock(background, "shared")))
 			status, err := s.Node().Status()
 			require.NoError(t, err)
 			require.Positive(t, status.Version, "the service can apply batches")
@@ -165,7 +165,7 @@ func TestALockServerServesLongPolls(t *testing.T) {
 			released = time.Now()
 			_ = held.Unlock(background) // a failure delays the waiter
 		})
-		require.NoError(t, second(remote.Lock(background, "a")))
+		require.NoError(t, untilShutdown(remote.Lock(background, "a")))
 		require.Less(t, time.Since(released), 5*time.Millisecond)
 
 		require.NoError(t, remote.Close(background))

@@ -16,7 +16,10 @@ import (
 func TestLocksAreReleasedAtShutdown(t *testing.T) {
 	for name, release := range map[string]func(context.Context, *Locks, *Held) error{
 		"unlock": func(ctx context.Context, _ *Locks, h *Held) error { return h.Unlock(ctx) },
-		"close":  func(ctx context.Context, l *Locks, _ *Held) error { return l.Close(ctx) },
+		"close": func(ctx context.Context, l *Locks, h *Held) error {
+			unlockAtClose(h)
+			return l.Close(ctx)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
@@ -41,6 +44,12 @@ func TestLocksOfAllKinds(t *testing.T) {
 	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
 		a, b := at(t, c, 2, Config{}), outside(t, c, Config{})
 		ctx := limited(t, time.Hour)
+		keep := func(h *Held, err error) error {
+			if err == nil {
+				unlockAtClose(h)
+			}
+			return err
+		}
 
 		type key struct{}
 		first, err := a.Lock(context.WithValue(ctx, key{}, "of the caller"), "orders/42")
@@ -56,7 +65,7 @@ func TestLocksOfAllKinds(t *testing.T) {
 		other, err := b.TryLock(ctx, "orders/43")
 		require.NoError(t, err)
 		require.NoError(t, other.Unlock(ctx))
-		second := waits(func() error { _, err := b.Lock(ctx, "orders/42"); return err })
+		second := waits(func() error { return keep(b.Lock(ctx, "orders/42")) })
 		require.Empty(t, second)
 		require.NoError(t, first.Unlock(ctx))
 		require.ErrorIs(t, context.Cause(first.Context()), ErrReleased)
@@ -69,7 +78,7 @@ func TestLocksOfAllKinds(t *testing.T) {
 		beside, err := b.RLock(ctx, "page")
 		require.NoError(t, err)
 		require.Equal(t, reader.Token(), beside.Token())
-		writer := waits(func() error { _, err := b.Lock(ctx, "page"); return err })
+		writer := waits(func() error { return keep(b.Lock(ctx, "page")) })
 		require.NoError(t, reader.Unlock(ctx))
 		require.Empty(t, writer)
 		require.NoError(t, beside.Unlock(ctx))
@@ -78,9 +87,9 @@ func TestLocksOfAllKinds(t *testing.T) {
 		for permit := range 2 {
 			h, err := a.Acquire(ctx, "pool", 2)
 			require.NoError(t, err)
-			require.Equal(t, permit, h.Permit())
+			require.Equal(t, permit, unlockAtClose(h).Permit())
 		}
-		third := waits(func() error { _, err := b.Acquire(ctx, "pool", 2); return err })
+		third := waits(func() error { return keep(b.Acquire(ctx, "pool", 2)) })
 		require.Empty(t, third)
 
 		job, err := a.Request(ctx, Request{Name: "job"})
@@ -97,6 +106,7 @@ func TestLocksOfAllKinds(t *testing.T) {
 		require.Equal(t, "10.0.0.1:80", who.Holders[0].Note)
 		require.Equal(t, leads.Token(), who.Holders[0].Grant.Token)
 
+		unlockAtClose(leads)
 		require.NoError(t, a.Close(ctx))
 		require.NoError(t, <-third, "a has given its permits back")
 		require.ErrorIs(t, context.Cause(leads.Context()), ErrReleased)

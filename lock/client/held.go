@@ -31,6 +31,10 @@ func newHeld(ctx context.Context, s *session, number uint64, g lock.Grant) (*Hel
 	}
 	h := &Held{session: s, number: number, grant: g, ctx: heldContext{session: s}}
 	h.ctx.Context, h.ctx.cancel = context.WithCancelCause(joined{s.ctx, lock.WithToken(ctx, g.Token)})
+	if !s.holders.add(h) {
+		h.ctx.cancel(ErrReleased)
+		return nil, ErrReleased // the end of the session releases it
+	}
 	s.count(&s.holding, 1)
 	return h, nil
 }
@@ -75,7 +79,8 @@ func (h *Held) Token() lock.Token { return h.grant.Token }
 // holders have different permits, so each permit can have its own guard.
 func (h *Held) Permit() int { return int(h.grant.Permit) }
 
-// Context returns a context that is canceled when the lock is released or lost.
+// Context returns a context that is canceled when the lock is released or lost, and
+// when [Locks.Close] asks for the release of a lock outside [Held.Run].
 // The cancellation happens before another client can acquire the lock. The
 // context carries the values of the context passed to Lock, but not its
 // cancellation. context.Cause returns ErrLost, ErrExpired or ErrReleased.
@@ -128,12 +133,14 @@ func (h *Held) release(ctx context.Context) error {
 
 func (h *Held) unlock(ctx context.Context) error {
 	s := h.session
-	if h.ctx.Err() != nil {
+	// The lock's own context does not show whether it is held, since Close ends it early.
+	if s.check() != nil {
 		return context.Cause(h.ctx)
 	}
 	if !h.released.CompareAndSwap(false, true) {
 		return ErrReleased
 	}
+	defer s.holders.remove(h)
 	h.ctx.cancel(ErrReleased)
 	s.count(&s.holding, -1)
 	c, done := s.call(ctx)

@@ -100,7 +100,8 @@ type Locks struct {
 	mu sync.Mutex
 	// sessions are in the order in which they were opened. Only the last one takes
 	// requests.
-	sessions []*session
+	sessions   []*session
+	isStopping bool // StopWork was called
 }
 
 // New returns a client that reaches the service through log.
@@ -264,11 +265,12 @@ func (l *Locks) join() (*session, error) {
 // with ErrLost, which is no error of Close. Like Unlock, Close keeps trying
 // after ctx is done, for up to 2 s per session, and 2 s more if [Held.Run] is releasing a lock.
 //
-// Close first cancels the functions of [Held.Run], and waits until they have
-// returned. If ctx ends before that, Close returns an error and releases nothing.
-// The client then keeps renewing its locks, and releases them when the last
-// function has returned. If the process exits first, they expire after their TTL.
-// Close does not wait for work outside Run.
+// Close first ends the work under the locks. It cancels the functions of [Held.Run],
+// and waits until they have returned. It cancels the contexts of all other locks, and
+// waits for their [Held.Unlock]: for four fifths of the time until the deadline, for
+// 10 s without one, or for 2 s if ctx is done already. If the time runs out, Close
+// returns an error, and does not release those locks. The client renews them as long
+// as a function of Run is running. After that they expire with their TTL.
 func (l *Locks) Close(ctx context.Context) error {
 	l.StopWork(ctx, private.Key{})
 	var err error

@@ -65,6 +65,12 @@ func must(t *testing.T, l *Locks, name string) *Held {
 	return h
 }
 
+// unlockAtClose makes the holder of a lock one that unlocks as soon as it is asked to.
+func unlockAtClose(h *Held) *Held {
+	context.AfterFunc(h.Context(), func() { _ = h.Unlock(context.Background()) }) // Close repeats a release that fails
+	return h
+}
+
 // waits calls f and returns a channel with its error, once it waits.
 func waits(f func() error) <-chan error {
 	result := make(chan error, 1)

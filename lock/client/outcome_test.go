@@ -59,11 +59,14 @@ func TestOutcomeIsThatOfTheWholeCall(t *testing.T) {
 
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()
-		for _, release := range []func(*Held) error{
+		for i, release := range []func(*Held) error{
 			func(h *Held) error { return h.Unlock(ended) },
 			func(*Held) error { return l.Close(ended) },
 		} {
 			held := must(t, l, "a")
+			if i == 1 {
+				require.NoError(t, held.Unlock(t.Context())) // only the session is left for Close
+			}
 			log.errs <- replicated.ErrUnknown
 			log.errs <- replicated.ErrNotApplied
 			err = release(held)

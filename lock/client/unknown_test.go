@@ -93,7 +93,7 @@ func TestAfterErrUnknownARequestIsWithdrawn(t *testing.T) {
 func TestAfterErrUnknownARequestCanBeRepeated(t *testing.T) {
 	inDoubt(t, indoubt.Faults, func(t *testing.T, d doubtful) {
 		for _, r := range requests {
-			d.abandon(t, r)
+			unlockAtClose(d.abandon(t, r))
 			held, err := d.Request(indoubt.Patient(t), r)
 			if r.Try && err != nil {
 				require.ErrorIs(t, err, ErrBusy, "the first request is not yet withdrawn")
@@ -101,7 +101,7 @@ func TestAfterErrUnknownARequestCanBeRepeated(t *testing.T) {
 				held, err = d.Request(indoubt.Patient(t), r)
 			}
 			require.NoError(t, err, r.Name)
-			d.requireHolders(t, r.Name, held)
+			d.requireHolders(t, r.Name, unlockAtClose(held))
 		}
 	})
 }

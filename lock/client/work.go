@@ -179,36 +179,82 @@ func (all *works) stop() ([]*workContext, <-chan struct{}) {
 }
 
 // StopWork is for Tenet's own services, which give the work more time than the release.
-// It is the first step of [Locks.Close]: it cancels the functions of [Held.Run], and
-// waits until they have returned or ctx ends. If they have, it also waits for their releases.
+// It is the first step of [Locks.Close]: it cancels the work under all locks, and waits
+// until that has ended or ctx does. If it has, StopWork also waits for the releases.
 func (l *Locks) StopWork(ctx context.Context, _ private.Key) {
 	l.mu.Lock()
+	isFirst := !l.isStopping
+	l.isStopping = true
 	l.shut()
-	sessions := slices.Clone(l.sessions)
 	l.mu.Unlock()
 
 	running, ended := l.works.stop()
-	if len(running) == 0 {
+	held := l.stillHeld()
+	if len(running) == 0 && len(held) == 0 {
 		return
 	}
 	// The sessions go on for now, so the waiting requests need their own end. A work
 	// may be blocked in one of them, and none should get a lock that a work releases.
-	for _, s := range sessions {
+	for _, s := range l.openSessions() {
 		s.failWaiting()
 	}
 	for _, w := range running {
 		w.cancel(ErrClosed)
 	}
-	select {
-	case <-sched.Case(l.rt, ended):
-	case <-sched.Wait(l.rt, ctx.Done()):
+	for _, h := range held {
+		if w := h.work.Load(); w == nil || w == noWork {
+			h.ctx.cancel(ErrReleased)
+		}
 	}
 
-	// A release ends within 2 s of its cancellation. It is no reason to keep the other locks.
-	isWorking := func(w *workContext) bool { return !w.returned.Load() }
-	if !slices.ContainsFunc(running, isWorking) {
+	if len(running) > 0 {
+		select {
+		case <-sched.Case(l.rt, ended):
+		case <-sched.Wait(l.rt, ctx.Done()):
+		}
+	}
+	if slices.ContainsFunc(running, func(w *workContext) bool { return !w.returned.Load() }) {
+		return
+	}
+	if len(running) > 0 {
+		// A release ends within 2 s of its cancellation. It is no reason to keep the other locks.
 		<-sched.Wait(l.rt, ended)
 	}
+	if isFirst { // a service calls StopWork and then Close, and must not wait twice
+		l.awaitUnlocks(ctx)
+	}
+}
+
+// awaitUnlocks waits for the locks outside Run. The caller of Close may itself hold one,
+// so there is a limit even if ctx has none.
+func (l *Locks) awaitUnlocks(ctx context.Context) {
+	limit := stopTimeout
+	if end, hasDeadline := ctx.Deadline(); hasDeadline {
+		limit = l.rt.Until(end) / 5 * 4 // the rest is for the shutdown of a node
+	}
+	if ctx.Err() != nil { // as it often is for a deferred Close
+		ctx = context.Background()
+		limit = patience
+	}
+	ctx, cancel := l.rt.WithTimeout(ctx, limit)
+	defer cancel()
+	for _, s := range l.openSessions() {
+		s.awaitReleases(ctx)
+	}
+}
+
+func (l *Locks) openSessions() []*session {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.sessions)
+}
+
+// stillHeld refuses further locks, and returns those that the client holds.
+func (l *Locks) stillHeld() (held []*Held) {
+	for _, s := range l.openSessions() {
+		held = append(held, s.stillHeld()...)
+	}
+	return held
 }
 
 // failWaiting fails the calls in progress as close would, but keeps the session.

@@ -35,6 +35,14 @@ func cleansUpFor(d time.Duration) func(context.Context) error {
 	}
 }
 
+// unlocksAfter returns a work that also holds another lock.
+func unlocksAfter(work func(context.Context) error, other *Held) func(context.Context) error {
+	return func(ctx context.Context) error {
+		defer func() { _ = other.Unlock(ctx) }() // the tests check who gets the lock
+		return work(ctx)
+	}
+}
+
 // acquiredAt waits for a lock in the background, and releases it at once.
 func acquiredAt(t *testing.T, l *Locks, name string) <-chan time.Time {
 	acquired := make(chan time.Time, 1)
@@ -87,9 +95,9 @@ func TestCloseWaitsForTheWork(t *testing.T) {
 	eachClient(t, func(t *testing.T, l, rival *Locks) {
 		const cleanup = 3 * defaultTTL // so the session must be renewed meanwhile
 		held := must(t, l, "job")
-		must(t, l, "used by the job")
+		used := must(t, l, "used by the job")
 		job, other := acquiredAt(t, rival, "job"), acquiredAt(t, rival, "used by the job")
-		ran := waits(func() error { return held.Run(t.Context(), cleansUpFor(cleanup)) })
+		ran := waits(func() error { return held.Run(t.Context(), unlocksAfter(cleansUpFor(cleanup), used)) })
 
 		returns := time.Now().Add(cleanup)
 		require.NoError(t, l.Close(limited(t, time.Minute)))
@@ -103,9 +111,9 @@ func TestWorkThatOutlastsCloseKeepsItsLock(t *testing.T) {
 	eachClient(t, func(t *testing.T, l, rival *Locks) {
 		const cleanup = 3 * defaultTTL
 		held := must(t, l, "job")
-		must(t, l, "used by the job")
+		used := must(t, l, "used by the job")
 		job, other := acquiredAt(t, rival, "job"), acquiredAt(t, rival, "used by the job")
-		waits(func() error { return held.Run(t.Context(), cleansUpFor(cleanup)) })
+		waits(func() error { return held.Run(t.Context(), unlocksAfter(cleansUpFor(cleanup), used)) })
 
 		begun := time.Now()
 		err := l.Close(limited(t, time.Second))
@@ -129,7 +137,7 @@ func TestASlowReleaseIsNoWorkThatOutlastsClose(t *testing.T) {
 		})
 		l := at(t, c, 2, config)
 		held := must(t, l, "job")
-		must(t, l, "other")
+		unlockAtClose(must(t, l, "other"))
 		waits(func() error { return held.Run(t.Context(), func(context.Context) error { return nil }) })
 
 		ended, cancel := context.WithCancel(t.Context())
@@ -140,22 +148,54 @@ func TestASlowReleaseIsNoWorkThatOutlastsClose(t *testing.T) {
 	})
 }
 
-func TestCloseDoesNotWaitForALockWithoutWork(t *testing.T) {
+func TestCloseWaitsForTheUnlockOfALockOutsideRun(t *testing.T) {
+	eachClient(t, func(t *testing.T, l, rival *Locks) {
+		const cleanup = 2 * defaultTTL // so the lock must be renewed meanwhile
+		held := must(t, l, "plain")
+		acquired := acquiredAt(t, rival, "plain")
+		worked := waits(func() error {
+			_ = cleansUpFor(cleanup)(held.Context())
+			return held.Unlock(t.Context())
+		})
+
+		ends := time.Now().Add(cleanup)
+		require.NoError(t, l.Close(limited(t, time.Minute)))
+		require.NoError(t, <-worked)
+		require.WithinRange(t, <-acquired, ends, ends.Add(time.Second))
+	})
+}
+
+func TestALockThatIsNotUnlockedOutlastsClose(t *testing.T) {
+	eachClient(t, func(t *testing.T, l, rival *Locks) {
+		held := must(t, l, "plain")
+		acquired := acquiredAt(t, rival, "plain")
+
+		begun := time.Now()
+		err := l.Close(t.Context())
+		require.ErrorContains(t, err, `the work under "plain" has not ended`)
+		require.ErrorContains(t, err, "call Unlock")
+		require.Equal(t, stopTimeout, time.Since(begun))
+		err = held.Run(t.Context(), func(context.Context) error { panic("it runs after Close") })
+		require.ErrorIs(t, err, ErrClosed)
+		closed := time.Now()
+		require.WithinRange(t, <-acquired, closed.Add(defaultTTL/2), closed.Add(2*defaultTTL), "it expires")
+	})
+}
+
+func TestCloseDoesNotWaitForAReleasedLock(t *testing.T) {
 	eachClient(t, func(t *testing.T, l, _ *Locks) {
 		require.NoError(t, must(t, l, "done").Run(t.Context(), func(context.Context) error { return nil }))
-		held := must(t, l, "plain")
+		require.NoError(t, must(t, l, "plain").Unlock(t.Context()))
 
 		begun := time.Now()
 		require.NoError(t, l.Close(limited(t, time.Minute)))
 		require.Less(t, time.Since(begun), 100*time.Millisecond)
-		err := held.Run(t.Context(), func(context.Context) error { panic("it runs without its lock") })
-		require.ErrorIs(t, err, ErrClosed)
 	})
 }
 
 func TestCloseFailsARequestForWhichTheWorkWaits(t *testing.T) {
 	eachClient(t, func(t *testing.T, l, rival *Locks) {
-		must(t, rival, "taken")
+		unlockAtClose(must(t, rival, "taken"))
 		held := must(t, l, "job")
 		ran := waits(func() error {
 			return held.Run(t.Context(), func(context.Context) error {

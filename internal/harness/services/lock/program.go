@@ -186,6 +186,8 @@ func (p *program) acquire(ctx context.Context, o order) (grant, error) {
 	defer p.mu.Unlock()
 	if o.Owner != archiveClient {
 		p.holdings[o.ID] = holding{held, claim, locks}
+		// Close asks for the release, and waits for it. After any other end, Unlock does nothing.
+		p.process.Scheduler.OnDone(held.Context(), func() { _ = held.Unlock(canceled()) })
 	}
 	if o.AtMost > 0 {
 		p.process.AfterFunc(o.AtMost, func() { p.expire(o.ID) })
