@@ -51,9 +51,11 @@ func (n *Node) Leadership(ctx context.Context) iter.Seq2[Leadership, error] {
 // previous call of f has returned. Its context ends when the node learns that
 // it has lost leadership, when Close is called, or when ctx ends.
 //
-// [Node.Close] waits for f, within a limit, before it transfers leadership. Any
-// other change of leader does not wait, and a partitioned leader learns of its
-// successor late. So f can briefly run on two nodes at once. [Term.Do] is safe
+// A node that is asked to give up leadership first ends f's context, and waits for
+// f: see [Node.Transfer]. If it then stays the leader, f is called again in the same
+// term. [Node.Close] waits for f too, within a limit. A change of leader after a
+// fault does not wait, and a partitioned leader learns of its successor late. So f
+// can briefly run on two nodes at once. [Term.Do] is safe
 // in that case. Other effects of f need [Term.Index] as a fencing token.
 //
 // Lead blocks until ctx ends or the node stops, and returns the reason after f
@@ -62,7 +64,7 @@ func (n *Node) Leadership(ctx context.Context) iter.Seq2[Leadership, error] {
 // Lead on every node. Concurrent calls on one node share each Term. A panic in f
 // continues in the caller, and the node remains the leader.
 //
-// context.Cause of f's context is ErrNotLeader after a loss of leadership, and
+// context.Cause of f's context is ErrNotLeader if leadership ends, and
 // ErrClosed after Close.
 func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term) error) error {
 	// With a higher limit, the entries that fence a term would be applied as commands.
@@ -76,19 +78,22 @@ func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term)
 		if err != nil {
 			return err
 		}
-		err = t.term.Run(ctx, deadline.Of(ctx), func(ctx context.Context) error {
-			if !n.leadWork.Begin() {
-				return nil // Close would not wait for it
-			}
-			defer n.leadWork.End()
+		watched := func(ctx context.Context) error {
 			defer n.watchLead(ctx)()
 			return f(ctx, t)
+		}
+		err = t.term.Run(ctx, deadline.Of(ctx), func(ctx context.Context) error {
+			return n.leadWork.Run(ctx, t.Number(), watched, n.logLateError)
 		})
 		if err != nil {
 			return err
 		}
 		last = t
 	}
+}
+
+func (n *Node) logLateError(err error) {
+	n.config.Logger.Warn("the leader function failed after its context had ended", "group", n.number, "error", err)
 }
 
 // awaitLeadWork keeps a closing node the leader until the functions of Lead have
@@ -124,6 +129,7 @@ var errLeadRuns = errors.New("replicated: the node was closed before the functio
 
 func (n *Node) connectLeadership() {
 	c := &n.config
+	n.leadWork = leadership.NewWork(n.rt, ErrNotLeader)
 	n.leaders = leadership.New(n.rt, leadership.Config[Term]{
 		Life:   n.life,
 		Logger: c.Logger,

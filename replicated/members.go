@@ -97,6 +97,10 @@ func (n *Node) SetAddress(ctx context.Context, id machine.NodeID, address string
 
 // Transfer transfers leadership to a voter, and returns when that voter is the
 // leader. See [Node.Change] for the errors.
+//
+// The old leader first cancels its function of [Node.Lead], and waits until that has
+// returned. It then transfers leadership even if the caller has given up. The same
+// holds for a change that removes or demotes the leader.
 func (n *Node) Transfer(ctx context.Context, to machine.NodeID) error {
 	return n.editor().Transfer(ctx, to)
 }
@@ -153,6 +157,10 @@ func (n *Node) connectMembership() {
 			return s.ID, err
 		},
 		Notify: n.notify,
+		SuspendWork: func(term uint64) <-chan struct{} {
+			// The log gives up a transfer after one election timeout. n.leadWork is created later.
+			return n.leadWork.Suspend(term, 2*c.ElectionTimeout)
+		},
 		// Together they are the time for which a forwarding node waits.
 		QueueTimeout: c.responseTimeout() - c.ElectionTimeout,
 		RunTimeout:   c.ElectionTimeout,

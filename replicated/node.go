@@ -87,7 +87,7 @@ type Node struct {
 
 	// Leadership: see connectLeadership.
 	leaders   *leadership.History[Term]
-	leadWork  leadership.Work
+	leadWork  *leadership.Work
 	elections *election.Starter
 	handover  *handover.Handover
 	watchdog  *watchdog.Watchdog

@@ -88,7 +88,10 @@ func TestLeadRunsOneCallAtATime(t *testing.T) {
 					return failure
 				})
 			}
-			require.NoError(t, n.Transfer(soon(t), id%3+1))
+			c.Isolate(id)
+			<-ctx.Done()
+			time.Sleep(10 * time.Second) // virtual
+			c.Rejoin(id)
 			require.NoError(t, n.Transfer(soon(t), id))
 			time.Sleep(10 * time.Second) // virtual
 			require.Equal(t, 1, calls)

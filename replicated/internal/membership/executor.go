@@ -37,6 +37,8 @@ type ExecutorConfig struct {
 	NodeAt func(ctx context.Context, address string) (machine.NodeID, error)
 	// Notify sends a notification to another node. Delivery is not guaranteed.
 	Notify func(to machine.NodeID, m message.Notification)
+	// SuspendWork is leadership.Work.Suspend, for as long as a change of leader takes.
+	SuspendWork func(term uint64) <-chan struct{}
 
 	// An edit waits for up to QueueTimeout, and then runs for up to RunTimeout. So
 	// one that waits for a node does not block the others.
@@ -52,6 +54,8 @@ type Executor struct {
 
 	learners *learners
 	waiting  waitingSlot
+	// resigning has the edit that waits for the work of this leader.
+	resigning resignation
 }
 
 // NewExecutor returns an idle Executor.
@@ -94,6 +98,9 @@ func (x *Executor) execute(ctx context.Context, r request) rsm.Outcome {
 	o, waiting := x.takeTurn(ctx, r)
 	if waiting != nil {
 		return x.awaitLearners(ctx, waiting)
+	}
+	if o == workRuns {
+		x.awaitResignation(ctx)
 	}
 	return o
 }
@@ -185,7 +192,7 @@ func (x *Executor) submit(ctx context.Context, r request, committed uint64) (rsm
 	// Without a request, the plan is the outcome. With one, the plan is Unknown with
 	// a reason, and stays the outcome unless the log completes the request in time.
 	d := decision{outcome: unknown}
-	for d.outcome.Kind == rsm.Unknown && d.waiting == nil {
+	for d.outcome.Kind == rsm.Unknown && d.waiting == nil && d.outcome != workRuns {
 		select {
 		case d = <-sched.Case(x.rt, planned):
 			if d.earlierGoal != nil {
@@ -222,6 +229,12 @@ func (x *Executor) decide(m machine.Machine, r request, committed uint64) (machi
 		check:      m.(replog.Node).Check,
 	}
 	op, o := p.plan(r)
+	if op != nil && p.deposes(r, o) {
+		if idle := x.config.SuspendWork(p.view.Term); idle != nil {
+			x.resignWhen(idle, r, p.view.Term)
+			return nil, decision{outcome: workRuns}
+		}
+	}
 
 	d := decision{outcome: o}
 	switch {

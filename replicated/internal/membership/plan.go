@@ -135,6 +135,19 @@ func (p planner) planChange(before []replog.Member, e message.Edit) (machine.Op,
 	return log.Change(after), waiting
 }
 
+// deposes reports whether the request that plan has made for an edit ends this node's leadership.
+func (p planner) deposes(r request, planned rsm.Outcome) bool {
+	if r.Verb == message.TransferLeadership {
+		return true
+	}
+	if planned.Result == correctingAddresses || planned.Result == addingLearners {
+		return false
+	}
+	after, _ := Apply(r.Edit, peers.Locate(p.peers, p.view.Members)) // plan has checked it
+	self, stays := replog.Find(after, p.view.Self)
+	return !stays || self.Kind != replog.Voter
+}
+
 // promoted returns the learners that become voters. That leaves out a leader that takes
 // back its own demotion.
 func (p planner) promoted(before, after []replog.Member) []machine.NodeID {
