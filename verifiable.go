@@ -24,11 +24,14 @@ func (s verifiableKV) Digest() io.WriterTo { return s.Snapshot() }
 // version.
 func (s verifiableKV) ApplicationVersion() uint64 { return private.VersionOf(s.Service) }
 
+// VersionFollower passes on what the service does when a version becomes active.
+func (s verifiableKV) VersionFollower(private.Key) func(uint64) { return private.FollowerOf(s.Service) }
+
 // SharedEntriesVersion implements rsm.EntrySharer. The store counts its own revisions, and
 // ignores the log index.
 func (verifiableKV) SharedEntriesVersion() uint64 { return 1 }
 
-// ActivatedWhenFinal has an upgraded cluster activate that version by itself.
+// ActivatedWhenFinal has an upgraded cluster activate the latest version by itself.
 func (verifiableKV) ActivatedWhenFinal(private.Key) {}
 
 type verifiableLocks struct{ *lock.Service }

@@ -11,7 +11,7 @@ import (
 // A counter on three nodes in one process. Package replicated does the same with
 // real disks and networks.
 func Example() {
-	protocol, err := raft.New(raft.Config{Voters: []machine.NodeID{1, 2, 3}, PreVote: true, CheckQuorum: true})
+	protocol, err := raft.New(raft.Config{Voters: []machine.NodeID{1, 2, 3}})
 	if err != nil {
 		fmt.Println(err)
 		return

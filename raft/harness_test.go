@@ -62,6 +62,7 @@ func newStage(t *testing.T, o stageOptions) *stage {
 			o.config(id, &config)
 		}
 		config.NoTrailingEntries = config.TrailingEntries == 0
+		config = asInThePaper(config)
 		protocol, err := raft.New(config)
 		require.NoError(t, err)
 		s.protocols[id] = protocol

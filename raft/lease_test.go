@@ -130,8 +130,8 @@ func TestImpossibleOptionsAreRefused(t *testing.T) {
 	one := raftmodel.First(1)
 	_, err := raft.NewLeased(raft.Config{Voters: one}, time.Second, -1)
 	require.ErrorContains(t, err, "the drift -1ns")
-	_, err = raft.NewLeased(raft.Config{Voters: one, Witnesses: one, Quiet: true}, time.Second, 0)
-	for _, why := range []string{"listed twice", "fewer than the 1 voters", "needs PreVote"} {
+	_, err = raft.NewLeased(raft.Config{Voters: one, Witnesses: one, Quiet: true, NoPreVote: true}, time.Second, 0)
+	for _, why := range []string{"listed twice", "fewer than the 1 voters", "excludes NoPreVote"} {
 		require.ErrorContains(t, err, why)
 	}
 }

@@ -31,20 +31,22 @@ type Config struct {
 	// membership, so it also calls these to wake a quiet group. Without a live
 	// member among them, its repair may wait for the group's next request.
 	Contacts []machine.NodeID
-	// PreVote makes nodes ask whether they would be elected before they begin a
-	// term (thesis §9.6). Without it, a node that was cut off interrupts the
-	// leader when it comes back.
-	PreVote bool
-	// CheckQuorum makes a leader step down if it hears from no quorum for an
-	// election timeout, and makes followers refuse to vote while they hear from
-	// a leader (thesis §6.2, §4.2.3). Without it, a leader that is cut off
+	// NoPreVote turns pre-vote off. With pre-vote, nodes ask whether they would be
+	// elected before they begin a term (thesis §9.6). Without it, a node that was
+	// cut off interrupts the leader when it comes back.
+	NoPreVote bool
+	// NoCheckQuorum turns check-quorum off. With it, a leader steps down if it hears
+	// from no quorum for an election timeout, and followers refuse to vote while they
+	// hear from a leader (thesis §6.2, §4.2.3). Without it, a leader that is cut off
 	// takes proposals that it cannot commit.
-	CheckQuorum bool
+	NoCheckQuorum bool
+	// PreVote and CheckQuorum need not be set: New sets each unless it is turned off.
+	PreVote, CheckQuorum bool
 	// Quiet makes a group stop all timers and messages when it has had no work
 	// for one to two election timeouts, and all members have the log. Any
 	// request that a node takes wakes the group. Until then a dead leader is not
 	// noticed: if the leader does not answer, ask a follower to Read. Quiet needs
-	// PreVote and CheckQuorum.
+	// pre-vote and check-quorum.
 	Quiet bool
 
 	// MaxMessageBytes limits the total size of the entries of one message. 0
@@ -99,6 +101,8 @@ func New(c Config) (*Protocol, error) {
 	if wrong := c.mistakes(); len(wrong) > 0 {
 		return nil, fmt.Errorf("raft: configuration: %w", errors.Join(wrong...))
 	}
+	c.PreVote = !c.NoPreVote
+	c.CheckQuorum = !c.NoCheckQuorum
 	orElse(&c.MaxMessageBytes, 1<<20)
 	orElse(&c.MaxInflightEntries, 1<<16)
 	orElse(&c.MaxInflightBytes, 64<<20)
@@ -139,8 +143,11 @@ func (c *Config) mistakes() []error {
 	if len(c.Witnesses) >= max(len(c.Voters), 1) {
 		wrong = append(wrong, fmt.Errorf("%d of the members are witnesses, expected fewer than the %d voters", len(c.Witnesses), len(c.Voters)))
 	}
-	if c.Quiet && (!c.PreVote || !c.CheckQuorum) {
-		wrong = append(wrong, errors.New("the option Quiet needs PreVote and CheckQuorum"))
+	if c.Quiet && (c.NoPreVote || c.NoCheckQuorum) {
+		wrong = append(wrong, errors.New("the option Quiet excludes NoPreVote and NoCheckQuorum"))
+	}
+	if c.PreVote && c.NoPreVote || c.CheckQuorum && c.NoCheckQuorum {
+		wrong = append(wrong, errors.New("PreVote or CheckQuorum is both set and turned off"))
 	}
 	all := c.Voters
 	if len(c.Witnesses) > 0 {

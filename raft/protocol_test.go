@@ -20,7 +20,7 @@ func give(n *raft.Node, in machine.Input) *machine.Output {
 // recovered returns node 1 of a cluster, recovered from the storage.
 func recovered(t *testing.T, c raft.Config, storage machine.Durable) *raft.Node {
 	t.Helper()
-	protocol, err := raft.New(c)
+	protocol, err := raft.New(asInThePaper(c))
 	require.NoError(t, err)
 	var out machine.Output
 	return protocol.Recover(1, storage, &out).(*raft.Node)
@@ -182,4 +182,33 @@ func TestZeroProtocolHasNoVotersAndNoTimeouts(t *testing.T) {
 		require.Zero(t, least, "timer %v", timer)
 		require.Zero(t, most, "timer %v", timer)
 	}
+}
+
+// asInThePaper turns pre-vote and check-quorum off, unless a test asks for them.
+func asInThePaper(c raft.Config) raft.Config {
+	c.NoPreVote = !c.PreVote
+	c.NoCheckQuorum = !c.CheckQuorum
+	return c
+}
+
+func TestTheZeroConfigHasPreVoteAndCheckQuorum(t *testing.T) {
+	protocol, err := raft.New(raft.Config{Voters: []machine.NodeID{1, 2, 3}})
+	require.NoError(t, err)
+	n := protocol.Recover(1, &raft.Storage{}, new(machine.Output)).(*raft.Node)
+	for range 10 {
+		give(n, machine.Fire{Timer: raft.ElectionTimer})
+	}
+	require.Zero(t, n.Term(), "a node that is cut off begins no term")
+
+	give(n, machine.Receive{From: 2, Message: raft.VoteResponse{Term: 1, Granted: true, Pre: true}})
+	give(n, machine.Persisted{Seq: 1})
+	give(n, machine.Receive{From: 2, Message: raft.VoteResponse{Term: 1, Granted: true}})
+	require.Equal(t, raft.Leader, n.Role())
+	for range 2 {
+		give(n, machine.Fire{Timer: raft.QuorumTimer})
+	}
+	require.Equal(t, raft.Follower, n.Role(), "a leader that is cut off steps down")
+
+	_, err = raft.New(raft.Config{Voters: []machine.NodeID{1}, PreVote: true, NoPreVote: true})
+	require.ErrorContains(t, err, "both set and turned off")
 }

@@ -57,7 +57,7 @@ func (c LogConfig) shrink(message, inflight *int, chunk, trailing *uint64) {
 
 // Raft is the default [Log]. It uses package raft.
 func Raft(c LogConfig) (replog.Protocol, error) {
-	config := raft.Config{Voters: c.Nodes, PreVote: true, CheckQuorum: true, ElectionTimeout: c.ElectionTimeout, Quiet: c.Quiet}
+	config := raft.Config{Voters: c.Nodes, ElectionTimeout: c.ElectionTimeout, Quiet: c.Quiet}
 	c.shrink(&config.MaxMessageBytes, &config.MaxInflightBytes, &config.ChunkBytes, &config.TrailingEntries)
 	if c.Join {
 		config.Voters, config.Join = nil, nonce(c.rt)

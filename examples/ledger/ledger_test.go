@@ -64,7 +64,7 @@ func (n naive) Apply(index uint64, command string) string {
 // shortLog keeps no entries before a checkpoint, so a node that lags needs a
 // snapshot.
 func shortLog(c replicated.LogConfig) (replog.Protocol, error) {
-	return raft.New(raft.Config{Voters: c.Nodes, PreVote: true, CheckQuorum: true, ElectionTimeout: c.ElectionTimeout, NoTrailingEntries: true})
+	return raft.New(raft.Config{Voters: c.Nodes, ElectionTimeout: c.ElectionTimeout, NoTrailingEntries: true})
 }
 
 // cluster has simulated logs and a simulated network, and real databases.

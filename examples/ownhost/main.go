@@ -58,8 +58,6 @@ func run(ctx context.Context, o options) error {
 	id := machine.NodeID(o.id)
 	config := raft.Config{
 		Voters:              founders,
-		PreVote:             true,
-		CheckQuorum:         true,
 		ChunkBytes:          maxSnapshotBytes, // a snapshot is one message
 		MaxUncommittedBytes: 1 << 20,
 		TrailingEntries:     snapshotEntries,

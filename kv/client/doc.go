@@ -31,9 +31,11 @@
 //
 // # Rules
 //
-// Nodes with different [kv.Rules] diverge. Use [Service.SetRules] only for a new
-// cluster: call it on all nodes before each start, and list the rules in
-// replicated.Config.Shared. tenet.StartKV and kv/cluster keep the defaults.
+// Version 2 of a Service has the [kv.Rules] PacedExpiry and CleanRejections.
+// tenet.StartKV activates it by itself. With replicated.Start, call Node.Activate.
+//
+// A state machine that embeds a Service has versions of its own. It can call
+// [Service.SetRules] when one becomes active: nodes with different rules diverge.
 //
 // See [docs/build/kv.md].
 //

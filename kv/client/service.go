@@ -17,6 +17,9 @@ import (
 type Service struct {
 	mu    sync.RWMutex
 	state *kv.State
+	// given are the rules of SetRules, and hasTodaysRules means that rulesVersion is active.
+	given          kv.Rules
+	hasTodaysRules bool
 	// watchers wait for a change. They are added with mu held for reading.
 	watchers watchers
 	// clock ends ticks while there are leases.
@@ -30,9 +33,9 @@ type (
 	ownVersion = private.Version
 )
 
-// version is the one that the logs of tenet.StartKV require. A Service has it too, so that
-// it can open their data and backups.
-const version = 1
+// rulesVersion is the latest version of the logs of tenet.StartKV, and turns on the rules
+// of followVersion. A Service has it too, so that it can open their data and backups.
+const rulesVersion = 2
 
 // NewService returns an empty service.
 func NewService() *Service { return NewServiceOf(kv.NewState()) }
@@ -41,7 +44,7 @@ func NewService() *Service { return NewServiceOf(kv.NewState()) }
 // disk, the caller must check [kv.State.Err] after each command and read.
 func NewServiceOf(state *kv.State) *Service {
 	s := &Service{state: state}
-	s.ownVersion = private.NewVersion(s, version)
+	s.ownVersion = private.NewFollowedVersion(s, rulesVersion, s.followVersion)
 	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string { return kv.Command{Seen: seen, Do: kv.Pass{}}.Encode() })
 	s.clock.Unfinished = func(seen uint64, result string) bool {
 		a, err := kv.DecodeAnswer(result)
@@ -105,6 +108,27 @@ func (s *Service) Freeze() *kv.Frozen {
 func (s *Service) SetRules(r kv.Rules) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.given = r
+	s.applyRules()
+}
+
+// followVersion is called before each command, in the goroutine that applies it.
+func (s *Service) followVersion(active uint64) {
+	if isActive := active >= rulesVersion; isActive != s.hasTodaysRules {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.hasTodaysRules = isActive
+		s.applyRules()
+	}
+}
+
+// applyRules needs mu.
+func (s *Service) applyRules() {
+	r := s.given
+	if s.hasTodaysRules {
+		r.PacedExpiry = true
+		r.CleanRejections = true
+	}
 	s.state.SetRules(r)
 }
 

@@ -68,6 +68,7 @@ func (w Workload) System() (*explore.System, error) {
 		return nil, fmt.Errorf("rafttest: nodes %v lose their storage, expected less than half of the nodes 1 to %d, and no spare ones", w.Losing, w.Nodes)
 	}
 	c := w.Raft
+	c.NoPreVote, c.NoCheckQuorum = !c.PreVote, !c.CheckQuorum // the flags set the latter
 	c.Voters = raftmodel.First(w.Nodes - w.Spare)
 	protocol := func(_ machine.NodeID, join uint64) (replog.Protocol, error) {
 		c := c

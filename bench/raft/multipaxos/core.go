@@ -35,7 +35,7 @@ func (c core) New(id int, o *harness.Options) harnessNode {
 		n.decode, n.election = multipaxos.Codec{}.DecodeMessage, multipaxos.ElectionTimer
 		n.all = func(data []string) machine.Op { return multipaxos.ProposeAll{Data: data} }
 	} else {
-		n.log = must(raft.New(raft.Config{Voters: ids, PreVote: o.PreVote, CheckQuorum: o.CheckQuorum, MaxMessageBytes: o.MaxMessageBytes, TrailingEntries: o.Trailing}))
+		n.log = must(raft.New(raft.Config{Voters: ids, NoPreVote: !o.PreVote, NoCheckQuorum: !o.CheckQuorum, MaxMessageBytes: o.MaxMessageBytes, TrailingEntries: o.Trailing}))
 		n.decode, n.election = raft.Codec{}.DecodeMessage, raft.ElectionTimer
 		n.all = func(data []string) machine.Op { return raft.ProposeAll{Data: data} }
 	}

@@ -43,7 +43,7 @@ func (Core) Encode(b []byte, e Envelope) []byte {
 // New returns a node with empty storage.
 func (Core) New(id int, o *harness.Options) harness.Node[Envelope, string] {
 	c := raft.Config{
-		PreVote: o.PreVote, CheckQuorum: o.CheckQuorum,
+		NoPreVote: !o.PreVote, NoCheckQuorum: !o.CheckQuorum,
 		MaxMessageBytes: o.MaxMessageBytes, TrailingEntries: o.Trailing,
 	}
 	for v := range o.Nodes {

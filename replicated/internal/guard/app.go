@@ -35,18 +35,27 @@ func (g *Guard) Digester(app rsm.StateMachine) rsm.Digester {
 type stateMachine struct {
 	guard *Guard
 	app   rsm.StateMachine
-	// LogView is that of app, or nil.
+	// follow is private.FollowerOf(app).
+	follow func(active uint64)
+	// LogView is that of app, or one for follow, or nil.
 	*rsm.LogView
 }
 
 func (g *Guard) wrap(app rsm.StateMachine) stateMachine {
-	return stateMachine{guard: g, app: app, LogView: rsm.LogViewOf(app)}
+	m := stateMachine{guard: g, app: app, follow: private.FollowerOf(app), LogView: rsm.LogViewOf(app)}
+	if m.follow != nil && m.LogView == nil {
+		m.LogView = new(rsm.LogView)
+	}
+	return m
 }
 
 func (m *stateMachine) ApplicationVersion() uint64 { return private.VersionOf(m.app) }
 
 func (m *stateMachine) Apply(index uint64, command string) string {
 	defer m.guard.Enter(Apply).Leave()
+	if m.follow != nil {
+		m.follow(m.ActiveVersion(index))
+	}
 	return m.guard.config.Runs.Apply(m.app, index, command)
 }
 

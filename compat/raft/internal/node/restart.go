@@ -38,8 +38,7 @@ func (n *Node) recoverCore(loaded storage.Loaded) {
 	protocol, err := core.New(core.Config{
 		// The members are in the log. The nonce is never used: see Stores.Load.
 		Join:                1,
-		PreVote:             !n.env.Config.PreVoteDisabled || blank,
-		CheckQuorum:         true,
+		NoPreVote:           n.env.Config.PreVoteDisabled && !blank,
 		MaxMessageBytes:     n.env.Limits.MessageBytes,
 		MaxInflightBytes:    n.env.Limits.InflightBytes,
 		MaxUncommittedBytes: n.env.Limits.UncommittedBytes,

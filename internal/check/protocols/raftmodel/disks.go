@@ -29,7 +29,7 @@ func (c *Config) protocolOf(id machine.NodeID, join uint64) (replog.Protocol, er
 	voters := len(first) - c.Witnesses
 	return NewRaft(raft.Config{
 		Voters: first[:voters], Witnesses: first[voters:], Join: join,
-		PreVote: slices.Contains(c.PreVote, id), CheckQuorum: slices.Contains(c.CheckQuorum, id), Quiet: c.Quiet,
+		NoPreVote: !slices.Contains(c.PreVote, id), NoCheckQuorum: !slices.Contains(c.CheckQuorum, id), Quiet: c.Quiet,
 		MaxMessageBytes: c.MaxEntries * entryBytes, MaxInflightEntries: uint64(c.MaxInflight),
 		MaxInflightBytes: c.MaxInflightSize * entryBytes, MaxUncommittedBytes: c.MaxUncommitted * entryBytes,
 		ChunkBytes: 1, TrailingEntries: c.TrailingEntries, NoTrailingEntries: c.TrailingEntries == 0,
