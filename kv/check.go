@@ -8,6 +8,8 @@ import (
 	"strings"
 )
 
+var errTooDeep = fmt.Errorf("transactions are nested more than %d deep", MaxDepth)
+
 // nesting bounds the transactions within a transaction.
 type nesting struct{ depth, size int }
 
@@ -20,7 +22,7 @@ func (n *nesting) count(length int) error {
 		return fmt.Errorf("a transaction with %d conditions or operations, expected at most %d", size, MaxOps)
 	}
 	if n.depth > MaxDepth {
-		return fmt.Errorf("transactions are nested more than %d deep", MaxDepth)
+		return errTooDeep
 	}
 	return nil
 }
@@ -102,6 +104,9 @@ func checkOps(ops []Op, n *nesting) error {
 			n.depth++
 			err = ops[i].Txn.checkWithin(n)
 			n.depth--
+		}
+		if errors.Is(err, errTooDeep) && n.depth > 0 {
+			return err // the path would name each level
 		}
 		if err != nil {
 			return fmt.Errorf("operation %d: %w", i+1, err)

@@ -81,3 +81,13 @@ func TestAnswersAreBounded(t *testing.T) {
 		require.EqualValues(t, 3, s.Revision())
 	}
 }
+
+func TestTheErrorForNestingIsShort(t *testing.T) {
+	txn := &kv.Txn{}
+	for range kv.MaxDepth + 1 {
+		txn = &kv.Txn{Then: []kv.Op{{Kind: kv.KindTxn, Txn: txn}}}
+	}
+	err := kv.Command{Do: txn}.Check()
+	require.ErrorContains(t, err, "operation 1: transactions are nested more than 128 deep")
+	require.Less(t, len(err.Error()), 100)
+}

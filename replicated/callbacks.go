@@ -22,7 +22,10 @@ func (s *Server) newGuard(group uint64, app rsm.StateMachine, runs *shared.Table
 		GroupID: group,
 		App:     app,
 		Runs:    runs,
-		Fatal:   func(p *callback.Panic) error { return panicError(group, p) },
+		Fatal: func(p *callback.Panic) error {
+			logStack(s.config.Logger, group, p.Stack)
+			return panicError(group, p)
+		},
 	})
 }
 
@@ -31,7 +34,7 @@ func (s *Server) newGuard(group uint64, app rsm.StateMachine, runs *shared.Table
 func atStart(group uint64, name string, f func() error) error {
 	err := callback.Run(name, f)
 	if p, panicked := errors.AsType[*callback.Panic](err); panicked {
-		return panicError(group, p)
+		return fmt.Errorf("%w\n%s", panicError(group, p), p.Stack) // only the caller of Start gets it
 	}
 	return err
 }

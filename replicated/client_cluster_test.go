@@ -58,6 +58,39 @@ func TestSameClusterSurvivesARestartButNotEmptyDisks(t *testing.T) {
 	})
 }
 
+func TestAStreamSaysThatItsClusterWasReplaced(t *testing.T) {
+	for name, pause := range map[string]time.Duration{"with a command in flight": 0, "later": time.Minute} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, s sums) {
+				nodes, _ := s.found(t)
+				client, err := replicated.Dial(t.Context(), []string{"host1:1"}, s.client())
+				require.NoError(t, err)
+				client.SameCluster()
+				stream := client.Stream()
+				send := func() error {
+					future, err := stream.Submit(t.Context(), "1")
+					if err == nil {
+						_, err = future.Wait(t.Context())
+					}
+					return err
+				}
+				require.NoError(t, send())
+
+				closeNodes(t, nodes)
+				sent := make(chan error, 1)
+				time.AfterFunc(pause, func() { sent <- send() })
+				nodes, _ = s.found(t)
+				require.ErrorIs(t, <-sent, replicated.ErrReplaced)
+				require.ErrorIs(t, send(), replicated.ErrReplaced)
+				_, err = stream.Close(t.Context())
+				require.ErrorIs(t, err, replicated.ErrReplaced)
+				require.NoError(t, client.Close())
+				closeNodes(t, nodes)
+			})
+		})
+	}
+}
+
 // Two of the addresses that the client knows never respond again.
 func TestClientOfAClusterThatWasRestoredOnFewerNodes(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {

@@ -46,9 +46,10 @@ func panicError(group uint64, p *callback.Panic) *PanicError {
 	return &PanicError{Group: group, Value: p.Value, Stack: p.Stack, Callback: p.Name}
 }
 
+// Error omits the stack, which is for the log: a handler may send the error of Do to its client.
 func (e *PanicError) Error() string {
 	if e.Callback != "" {
-		return fmt.Sprintf("the application's %s panicked: %v\n%s", e.Callback, e.Value, e.Stack)
+		return fmt.Sprintf("the application's %s panicked: %v", e.Callback, e.Value)
 	}
 	place := "at"
 	if e.batched {
@@ -62,11 +63,11 @@ func (e *PanicError) Error() string {
 	if e.afterSkip {
 		// Skipping the command would hide that the state lacks the effect of another.
 		return fmt.Sprintf("replicated: Apply panicked %s log index %d of group %d: %v; the node has stopped; "+
-			"it could not decode an earlier part, which may be the cause: first see %s\n%s",
-			place, e.Index, e.Group, e.Value, replay.Manual, e.Stack)
+			"it could not decode an earlier part, which may be the cause: first see %s",
+			place, e.Index, e.Group, e.Value, replay.Manual)
 	}
 	return fmt.Sprintf("replicated: Apply panicked %s log index %d of group %d: %v; the node has stopped, and applies this command again at each start: "+
-		"see \"A panic in Apply\" in docs/build/replicated.md\n%s", place, e.Index, e.Group, e.Value, e.Stack)
+		"see \"A panic in Apply\" in docs/build/replicated.md", place, e.Index, e.Group, e.Value)
 }
 
 // describedPanic is how a callback other than Apply continues its panic in the applier.
@@ -84,7 +85,16 @@ func (n applierOwner) Panicked(index uint64, value any) error {
 		e.Part = len(run.Results) + 1
 		e.afterSkip = resulthash.SkipsIn(run.Results) != 0
 	}
+	logStack(n.config.Logger, n.number, e.Stack)
 	return n.report(e)
+}
+
+// logStack logs the stack of a panic that stops the node, even if the logger is silent.
+func logStack(logger *slog.Logger, group uint64, stack string) {
+	if !logger.Enabled(context.Background(), slog.LevelError) {
+		logger = slog.Default()
+	}
+	logger.Error("the application has panicked", "group", group, "stack", stack)
 }
 
 // Failed reports an error of the application.

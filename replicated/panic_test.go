@@ -62,6 +62,7 @@ func TestPanicInApplyIsReportedAndCanBeSkipped(t *testing.T) {
 		require.NoError(t, err)
 		_, err = n.Do(t.Context(), "bad")
 		require.ErrorIs(t, err, ErrUnknown)
+		require.NotContains(t, err.Error(), "goroutine", "a handler may send it to its client")
 		var first, second *PanicError
 		require.ErrorAs(t, n.Wait(t.Context()), &first)
 		require.Equal(t, last, fmt.Sprint(first.Index-1))

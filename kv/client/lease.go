@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/lock"
@@ -54,6 +55,9 @@ func NewLease(ctx context.Context, s Lessor, ttl time.Duration) (*Lease, error) 
 }
 
 func grantLease(ctx context.Context, rt *sched.Scheduler, s Lessor, ttl time.Duration) (*Lease, error) {
+	if ttl <= 0 || ttl > kv.MaxTTL*lock.Tick {
+		return nil, outcome.NotApplied(fmt.Errorf("grant a lease: the TTL is %v, expected more than 0 and at most %v", ttl, kv.MaxTTL*lock.Tick))
+	}
 	grant := kv.Grant{Lease: rt.Rand().Uint64N(kv.MaxLease) + 1, TTL: lock.Ticks(ttl)}
 	belief := lock.Lease{Span: lock.Span(grant.TTL, drift)}
 	began := rt.Now()

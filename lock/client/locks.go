@@ -151,7 +151,7 @@ func (l *Locks) RLock(ctx context.Context, name string) (*Held, error) {
 // the same n; otherwise the smallest n among the holders applies.
 func (l *Locks) Acquire(ctx context.Context, name string, n int) (*Held, error) {
 	if n < 1 {
-		return nil, fmt.Errorf("lock: a semaphore of %d permits, expected 1 or more", n)
+		return nil, outcome.NotApplied(fmt.Errorf("lock: a semaphore of %d permits, expected 1 or more", n))
 	}
 	return l.Request(ctx, Request{Name: name, Limit: uint64(n)})
 }
@@ -178,7 +178,9 @@ type Request struct {
 func (l *Locks) Request(ctx context.Context, r Request) (*Held, error) {
 	ask := lock.Acquire{Request: 1, Name: r.Name, Limit: max(r.Limit, 1), Try: r.Try, Note: r.Note}
 	err := (lock.Command{Op: ask}).Check()
-	if err == nil && !r.Try {
+	if err != nil {
+		err = outcome.NotApplied(err)
+	} else if !r.Try {
 		err = l.admit(ctx, r.Name)
 	}
 	for err == nil {

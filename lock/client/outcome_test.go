@@ -2,11 +2,13 @@ package client
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
@@ -74,4 +76,15 @@ func TestOutcomeIsThatOfTheWholeCall(t *testing.T) {
 			require.NotErrorIs(t, err, replicated.ErrNotApplied)
 		}
 	})
+}
+
+func TestAnInvalidRequestIsNotApplied(t *testing.T) {
+	l, err := New(nil, Config{})
+	require.NoError(t, err)
+	for _, r := range []Request{{}, {Name: strings.Repeat("n", lock.MaxName+1)}, {Name: "a", Note: strings.Repeat("n", lock.MaxNote+1)}} {
+		_, err = l.Request(t.Context(), r)
+		require.ErrorIs(t, err, replicated.ErrNotApplied)
+	}
+	_, err = l.Acquire(t.Context(), "a", 0)
+	require.ErrorIs(t, err, replicated.ErrNotApplied)
 }

@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"maps"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -59,6 +60,7 @@ type Clock struct {
 	// readings has the latest of each other voter.
 	readings map[machine.NodeID]reading
 	pace     pace
+	leap     leap
 	// firstAsked and lastAsked are the ends of the latest series of requests.
 	firstAsked time.Time
 	lastAsked  time.Time
@@ -147,12 +149,29 @@ func (c *Clock) Now() uint64 {
 	if !hasWaited && c.latestPossible(v, now) > majority+maxPause {
 		return 0
 	}
-	return c.pace.next(majority, c.Observed(), now)
+	since := func(moment time.Time) uint64 { return c.majoritySince(moment, v, now) }
+	confirmed := c.leap.confirm(majority, since, now, c.config.MaxAge)
+	return c.pace.next(confirmed, c.Observed(), now)
 }
 
 // majority returns the time that a majority of the voters has reached. mu is held.
 func (c *Clock) majority(v *view.View, now time.Time) uint64 {
 	return c.majorityAssuming(0, v, now)
+}
+
+// majoritySince is majority without the readings that have arrived by a moment. mu is held.
+func (c *Clock) majoritySince(moment time.Time, v *view.View, now time.Time) uint64 {
+	var clocks []uint64
+	for _, m := range v.Members {
+		switch {
+		case m.Kind == replog.Learner:
+		case m.ID == v.Self || c.readings[m.ID].at.After(moment):
+			clocks = append(clocks, c.clockOf(m.ID, v, now))
+		default:
+			clocks = append(clocks, 0)
+		}
+	}
+	return reachedByMajority(clocks)
 }
 
 // latestPossible returns what majority could become once all clocks are known. mu is held.
@@ -202,24 +221,31 @@ func withTime(entry string, now uint64) string {
 	return entry
 }
 
-// reportIfAhead logs if the log's time is far ahead of the clocks, and returns whether it
-// has. That is no problem of the status, because there is nothing that an operator could do.
+// reportIfAhead logs if the log's time is far ahead of the clocks, and returns whether it has.
 func (c *Clock) reportIfAhead() bool {
 	c.mu.Lock()
 	majority := c.majority(c.config.View(), c.rt.Now())
 	c.mu.Unlock()
-	logTime := c.Observed()
-	if majority == 0 || distance(logTime, majority) <= maxSkew || logTime < majority {
-		return false
+	problem := describeLead(c.Observed(), majority)
+	if problem != "" {
+		c.config.Logger.Warn(problem, "group", c.config.GroupID)
 	}
-	c.config.Logger.Warn("the log's time is ahead of the voters' clocks, so it runs a tenth slower until they have caught up",
-		"group", c.config.GroupID, "ahead", describe(logTime-majority))
-	return true
+	return problem != ""
 }
 
-// Problems names the voters whose clocks are far from that of the majority. Only a
-// leader that is awake knows them.
-func (c *Clock) Problems() (problems []string) {
+// describeLead returns "" unless the log's time is far ahead of the majority's.
+func describeLead(logTime, majority uint64) string {
+	if majority == 0 || logTime <= majority+maxSkew {
+		return ""
+	}
+	lead := logTime - majority
+	return fmt.Sprintf("the log's time is ahead of the voters' clocks by %s, so it runs a tenth slower for %s: check the clocks",
+		describe(lead), describe(10*min(lead, math.MaxUint64/20)))
+}
+
+// Problems names the clocks that are far from that of the majority. Only a leader that is
+// awake knows them.
+func (c *Clock) Problems() []string {
 	v := c.config.View()
 	// A quiet group reads the clocks when a command wakes it.
 	if !v.Leads() || v.Quiet {
@@ -232,18 +258,50 @@ func (c *Clock) Problems() (problems []string) {
 	if majority == 0 {
 		return []string{"commands wait, because the leader has not read the clocks of a majority of the voters"}
 	}
+	var voters []voterClock
 	for _, m := range v.Members {
-		clock := c.clockOf(m.ID, v, now)
-		if m.Kind == replog.Learner || clock == 0 || distance(clock, majority) <= maxSkew {
+		if m.Kind != replog.Learner {
+			voters = append(voters, voterClock{m.ID, c.clockOf(m.ID, v, now)})
+		}
+	}
+	problems := describeSkew(voters, majority)
+	if lead := describeLead(c.Observed(), majority); lead != "" {
+		problems = append(problems, lead)
+	}
+	return problems
+}
+
+// A voterClock has the time 0 if it is unknown.
+type voterClock struct {
+	id   machine.NodeID
+	time uint64
+}
+
+// describeSkew names the voters whose clocks are far from the majority's time. It blames
+// them only if a majority agrees with that time: else the one that has set it may be wrong.
+func describeSkew(voters []voterClock, majority uint64) (problems []string) {
+	var agreeing []machine.NodeID
+	for _, v := range voters {
+		if v.time != 0 && distance(v.time, majority) <= maxSkew {
+			agreeing = append(agreeing, v.id)
+		}
+	}
+	for _, v := range voters {
+		if v.time == 0 || slices.Contains(agreeing, v.id) {
 			continue
 		}
 		side := "behind"
-		if clock > majority {
+		if v.time > majority {
 			side = "ahead of"
 		}
-		problems = append(problems, fmt.Sprintf(
-			"the clock of node %d is %s %s the time that a majority of the voters has reached: synchronize the clocks",
-			m.ID, describe(distance(clock, majority)), side))
+		skew := describe(distance(v.time, majority))
+		if len(agreeing) > len(voters)/2 {
+			problems = append(problems, fmt.Sprintf(
+				"the clock of node %d is %s %s the time that a majority of the voters has reached: synchronize the clocks", v.id, skew, side))
+		} else {
+			problems = append(problems, fmt.Sprintf(
+				"the clocks of nodes %d and %d differ by %s, and no majority shows which is right: synchronize the clocks", agreeing[0], v.id, skew))
+		}
 	}
 	return problems
 }

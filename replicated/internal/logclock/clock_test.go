@@ -55,6 +55,9 @@ func TestAnOldReadingIsNoSecondOpinion(t *testing.T) {
 		l.Receive(2, l.rightTime()) // node 3 is down
 		require.Equal(t, l.rightTime(), l.Now())
 		require.Len(t, l.Problems(), 1)
+		require.Contains(t, l.Problems()[0], "the clocks of nodes 2 and 1 differ by 2h10m55s, and no majority")
+
+		l.Receive(3, l.rightTime())
 		require.Contains(t, l.Problems()[0], "the clock of node 1 is 2h10m55s ahead")
 	})
 }
@@ -92,4 +95,44 @@ func TestTheFirstReadingDecidesOnlyIfItAgrees(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTwoClocksThatAreWrongInTurnAreNoMajority(t *testing.T) {
+	const day = 24 * 3600 * 1000
+	for name, staysWrong := range map[string]bool{"node 2 was corrected": false, "both are wrong": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				l := newFastLeader()
+				l.Receive(2, l.rightTime()+day)
+				l.Receive(3, l.rightTime())
+				require.Equal(t, l.rightTime(), l.Now())
+
+				time.Sleep(time.Second)
+				l.Receive(3, l.rightTime()+day) // the reading of node 2 is a second old
+				require.InDelta(t, l.rightTime(), l.Now(), 200)
+
+				time.Sleep(time.Second)
+				want := l.rightTime()
+				if staysWrong {
+					want += day
+				}
+				l.Receive(3, l.rightTime()+day)
+				require.InDelta(t, l.rightTime(), l.Now(), 200, "only one reading confirms it")
+				l.Receive(2, want)
+				require.InDelta(t, want, l.Now(), 200)
+			})
+		})
+	}
+}
+
+func TestALogThatIsAheadOfTheClocksIsAProblem(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newFastLeader()
+		l.Receive(2, l.rightTime())
+		l.Receive(3, l.rightTime())
+		l.Observe(l.rightTime() + maxSkew)
+		require.Empty(t, l.Problems())
+		l.Observe(l.rightTime() + 3600*1000)
+		require.Regexp(t, "ahead of the voters' clocks by 1h0m0s, so it runs a tenth slower for 10h0m0s", l.Problems())
+	})
 }

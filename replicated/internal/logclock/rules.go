@@ -35,6 +35,33 @@ func reachedByMajority(clocks []uint64) uint64 {
 // have caught up with it. That is normal after a change of the leader.
 const maxPause = 1000
 
+// leap holds back a sudden advance of the majority's time. The readings are of different
+// moments, so a clock that has been corrected since, and one that has just gone wrong, can
+// pass for a majority. The log's time could never take that back.
+type leap struct {
+	// last is the latest result, and noticed when the majority's time has leaped, or zero.
+	last    reading
+	noticed time.Time
+}
+
+// confirm returns the majority's time, unless that has leaped and the readings since then do
+// not show it too. since returns the majority's time by the readings after a moment.
+func (l *leap) confirm(majority uint64, since func(time.Time) uint64, now time.Time, maxAge time.Duration) uint64 {
+	expected := l.last.time + l.last.elapsed(now)
+	isKnown := l.last.time != 0 && now.Sub(l.last.at) <= maxAge
+	if isKnown && majority > expected+maxPause {
+		if l.noticed.IsZero() {
+			l.noticed = now
+		}
+		majority = since(l.noticed)
+		if majority <= expected+maxPause {
+			return expected
+		}
+	}
+	*l = leap{last: reading{time: majority, at: now}}
+	return majority
+}
+
 // pace keeps the log's time running while it is far ahead of the clocks, as after a
 // majority of them was wrong. If it stood still, no deadline would pass for as long.
 type pace struct {
