@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 // errors.Is takes the ErrClosed of any service for that of the host.
@@ -42,4 +43,24 @@ func TestAStartDoesNotBuildOnAnUnsyncedIdentity(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, h.Close())
 	}
+}
+
+func TestAFailedWriteShowsAmongTheProblems(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := disktest.New(1)
+		h, _, _ := start(t, config(transporttest.NewLocal(1), d.Folder(), 1), 1)
+		dir, err := h.Internal(private.Key{}).GroupDir(1)
+		require.NoError(t, err)
+		file, err := dir.Create("journal")
+		require.NoError(t, err)
+
+		d.FailWrite("journal")
+		_, err = file.WriteAt([]byte("data"), 0)
+		require.Error(t, err)
+		require.Regexp(t, "could not write .*journal", h.Problems())
+		require.NoError(t, file.Sync())
+		require.Empty(t, h.Problems())
+		require.NoError(t, file.Close())
+		require.NoError(t, h.Close())
+	})
 }

@@ -189,7 +189,7 @@ func (g *Group) launch(app Application) error {
 
 func (g *Group) newLoop() *loop.Loop {
 	h := g.host
-	source, _ := h.dir.(tap.Source)
+	source, _ := h.plainDir.(tap.Source)
 	var hasCluster <-chan struct{}
 	if h.lobby.IsWaiting() {
 		hasCluster = h.lobby.Left()

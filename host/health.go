@@ -48,7 +48,7 @@ const healthTimeout = 400 * time.Millisecond
 
 // Problems lists the configuration errors that the running host has detected,
 // peers that reject it or belong to another cluster, and a disk that has stalled or
-// does not take a snapshot.
+// has failed a write.
 func (h *Host) Problems() (problems []string) {
 	if h.stalled() && h.Log().Full == nil { // a full log has its own problem and remedy
 		problems = append(problems, fmt.Sprintf("a write has waited for the disk for more than %v: "+
@@ -63,6 +63,7 @@ func (h *Host) Problems() (problems []string) {
 			problems = append(problems, problem)
 		}
 	}
+	problems = append(problems, h.unwritten.Problems()...)
 	problems = append(problems, h.binding.Problems()...)
 	problems = append(problems, h.admission.Problems()...)
 	return append(problems, h.agreement.Problems()...)

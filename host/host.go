@@ -27,6 +27,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/room"
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/unopened"
+	"github.com/tenet-go/tenet/host/internal/unwritten"
 	"github.com/tenet-go/tenet/host/internal/upgrade"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
@@ -39,13 +40,15 @@ import (
 type Host struct {
 	// Most fields are parts from host/internal. open.go and wiring.go connect them.
 
-	rt       *sched.Scheduler
-	config   Config
-	life     *lifecycle.Lifecycle
-	closing  sched.Once
-	dir      disk.Folder
-	unlock   func() error
-	identity identity.Identity
+	rt      *sched.Scheduler
+	config  Config
+	life    *lifecycle.Lifecycle
+	closing sched.Once
+	// dir is plainDir, with its failed writes reported by unwritten.
+	dir, plainDir disk.Folder
+	unwritten     *unwritten.Watcher
+	unlock        func() error
+	identity      identity.Identity
 	// storedIdentity has the fields of the file that change while the host runs.
 	storedIdentity *identity.Stored
 	upgrade        *upgrade.State

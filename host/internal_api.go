@@ -50,6 +50,8 @@ func (a internalAPI) GroupDir(group uint64) (disk.Folder, error) {
 	return a.host.dir.Sub(layout.BlobsDir(group))
 }
 
+func (a internalAPI) NoteWrite(path string, err error) { a.host.unwritten.Note(path, err) }
+
 func (a internalAPI) Hold(task func()) { a.host.life.Hold(task) }
 
 func (a internalAPI) Receive(group uint64, from machine.NodeID, message machine.Message) {

@@ -18,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/room"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/internal/unopened"
+	"github.com/tenet-go/tenet/host/internal/unwritten"
 	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/lookup"
@@ -90,10 +91,12 @@ func open(ctx context.Context, c Config, identify identifier) (*Host, error) {
 
 func (h *Host) lockDir() error {
 	var err error
-	h.dir, err = h.config.openDir(h.config.Offline)
+	h.plainDir, err = h.config.openDir(h.config.Offline)
 	if err != nil {
 		return err
 	}
+	h.unwritten = unwritten.New(h.rt)
+	h.dir = h.unwritten.Watch(h.plainDir)
 	h.unlock, err = h.dir.Lock()
 	if err != nil {
 		return fmt.Errorf("host: lock the data directory: %w", err)
@@ -196,7 +199,8 @@ func (h *Host) recordLog() error {
 
 // openLog opens the log, and creates the parts that its callbacks use.
 func (h *Host) openLog() error {
-	dir, err := h.dir.Sub(layout.LogDir)
+	// The log reports its own failures, since they decide which writes the node accepts.
+	dir, err := h.plainDir.Sub(layout.LogDir)
 	if err != nil {
 		return fmt.Errorf("host: open the log directory: %w", err)
 	}

@@ -167,3 +167,9 @@ func (n *Node) awaitSnapshot(b machine.Blob) (applier.Snapshot, error) {
 		n.rt.Sleep(backoff.Pause)
 	}
 }
+
+// NoteWrite is for Tenet's own services. It takes the result of writing a file of the data
+// directory without the node, which reports a failure among its problems.
+func (n *Node) NoteWrite(_ private.Key, path string, err error) {
+	n.host.Internal(private.Key{}).NoteWrite(path, err)
+}

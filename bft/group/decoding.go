@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -134,6 +135,7 @@ func (d *decoding) save(index uint64) {
 	binary.BigEndian.PutUint32(content, crc32.ChecksumIEEE(content[crc32.Size:]))
 	defer n.writes.End(n.writes.Begin("write to snapshots/" + decodedFile))
 	if _, err := d.file.WriteAt(content, 0); err != nil {
+		n.host.Internal(private.Key{}).NoteWrite("snapshots/"+decodedFile, err)
 		n.logger.Warn("cannot record which commands this node has decoded, so only its peers can check its next replay", "error", err)
 		d.close()
 	}

@@ -42,6 +42,10 @@ type Host interface {
 	// and they are removed with the group. Package datadir must know their names.
 	GroupDir(group uint64) (disk.Folder, error)
 
+	// NoteWrite takes the result of writing a file of the data directory without the
+	// host, which reports a failure among its problems.
+	NoteWrite(path string, err error)
+
 	// Hold calls a task that writes to the data directory, unless the host has stopped.
 	// Close waits for the task before it unlocks the directory, so the task must end
 	// when the host stops.

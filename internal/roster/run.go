@@ -91,7 +91,7 @@ func (k *keeper) storeProgress() {
 	next.Untried = next.Untried && view.Joining
 	next.Committed = committed(next.Committed, view)
 	next.Cluster = clusterOf(k.host.Identity(), k.host.Internal(private.Key{}).DirectoryIDs())
-	if err := k.store(next); err != nil {
+	if err := k.storeAndReport(next); err != nil {
 		k.config.Logger.Warn("the admission of the node cannot be stored", "error", err)
 	}
 }
@@ -175,11 +175,17 @@ func (k *keeper) noteFailure(step Step) {
 	k.failed = k.failed[max(0, len(k.failed)-maxNodes):]
 }
 
+func (k *keeper) storeAndReport(next record) error {
+	err := k.store(next)
+	k.host.Internal(private.Key{}).NoteWrite(recordFolder+"/"+recordFile, err)
+	return err
+}
+
 // remember stores a registry. After a failure, a later survey brings the facts again.
 func (k *keeper) remember(facts registry) {
 	next := k.stored
 	next.registry = facts
-	if err := k.store(next); err != nil {
+	if err := k.storeAndReport(next); err != nil {
 		k.config.Logger.Warn("the names of the members cannot be stored", "error", err)
 	}
 }

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"fmt"
+	"math"
 	"testing"
 	"time"
 
@@ -57,8 +59,10 @@ func TestLeasesInAStaticStore(t *testing.T) {
 		require.ErrorIs(t, err, kv.ErrNoLease, "another store would not renew it")
 		_, err = kv.In[int](s, "", kv.Causal).WithLease(id).Put(ctx, "a", 0)
 		require.ErrorIs(t, err, kv.ErrConsistency)
-		_, err = s.Lease(ctx, 0)
-		require.ErrorContains(t, err, "expected an ID from 1")
+		for _, ttl := range []time.Duration{0, -time.Second, math.MaxInt64} {
+			_, err = s.Lease(ctx, ttl)
+			require.ErrorContains(t, err, fmt.Sprintf("the TTL is %v, expected more than 0", ttl))
+		}
 
 		revoked := leaseKeys(t, remote, time.Hour, "c", "z")
 		require.Len(t, everything(t, w.at(2)), 4)

@@ -3,6 +3,8 @@ package server
 import (
 	"os"
 	"path/filepath"
+
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 // etcdGuard is where etcd keeps its data. etcd does not know Tenet's files, and would start an
@@ -23,7 +25,9 @@ func (s *Server) keepEtcdOut() {
 	if _, err := os.Lstat(path); err == nil {
 		return
 	}
-	if err := os.WriteFile(path, []byte(etcdGuardText), 0o600); err != nil {
+	err := os.WriteFile(path, []byte(etcdGuardText), 0o600)
+	s.node.NoteWrite(private.Key{}, etcdGuard, err)
+	if err != nil {
 		node.Logger.Warn("etcd would start empty on this data directory", "error", err)
 	}
 }

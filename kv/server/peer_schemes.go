@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv/server/internal/peertls"
 )
 
@@ -64,12 +65,13 @@ func (s *Server) peerURLs() (own []string, peers [][]string) {
 	return own, peers
 }
 
-// storeSchemes only logs a failure, so that a member can run on a full disk.
+// storeSchemes only reports a failure, so that a member can run on a full disk.
 func (s *Server) storeSchemes(network *peertls.Network) {
 	dir, err := disk.OS(s.config.Node.Dir)
 	if err == nil {
 		err = network.Store(dir)
 	}
+	s.node.NoteWrite(private.Key{}, "PEER-SCHEMES", err)
 	if err != nil {
 		s.config.Node.Logger.Warn("cannot store the schemes of the peer URLs, so the next start may use outdated ones", "error", err)
 	}
