@@ -80,7 +80,7 @@ func (r Reason) Error() string {
 	case OtherSettings:
 		return "other settings"
 	case WrongRole:
-		return "a certificate without the needed role"
+		return "not permitted"
 	case OtherClusterID:
 		return "another cluster with the same name"
 	case NoCluster:
