@@ -93,7 +93,7 @@ func (s *Locks) Shutdown(ctx context.Context) error {
 	s.StopWork(ctx, private.Key{})
 	release, cancel := context.WithTimeout(ctx, releaseTimeout)
 	defer cancel()
-	return errors.Join(s.Locks.Close(release), s.node.Close(ctx))
+	return errors.Join(s.Release(release, private.Key{}), s.node.Close(ctx))
 }
 
 // Close is [Locks.Shutdown].

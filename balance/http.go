@@ -144,6 +144,8 @@ func (t *Transport) send(req *http.Request, x *exchange) error {
 	resp, err := t.base().RoundTrip(out)
 	if err != nil {
 		x.delivery, err = x.progress.explain(err)
+		// A healthy server refuses the streams of a burst that exceed its limit.
+		x.isDeclined.Store(errors.Is(err, errStreamRefused) || isRefusedStream(err))
 		x.end(err)
 		x.release()
 		return err

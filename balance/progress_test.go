@@ -107,7 +107,7 @@ func TestARequestThatNetHTTPWouldRepeatMovesAtOnce(t *testing.T) {
 					require.Zero(t, time.Since(start), "virtual time passes only in a pause")
 					require.EqualValues(t, 2, requests.Load())
 					require.Len(t, f.bodies(), 1)
-					require.EqualValues(t, 1, transport.Pool.Status()[0].Failures)
+					require.Zero(t, transport.Pool.Status()[0].Failures, "a burst must not eject healthy servers")
 				})
 			})
 		}
@@ -120,7 +120,7 @@ func TestTheSecondRequestOfAConnection(t *testing.T) {
 		status   int
 		failures int
 	}{
-		"is refused, and moves":                   {refuseStream, 201, 1},
+		"is refused, and moves":                   {refuseStream, 201, 0},
 		"meets its retirement, which is no fault": {goAway, 200, 0},
 		"fails, and may have been executed":       {failStream, 0, 1},
 	} {

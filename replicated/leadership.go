@@ -7,6 +7,7 @@ import (
 	"iter"
 
 	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/election"
@@ -46,7 +47,7 @@ func (n *Node) Leadership(ctx context.Context) iter.Seq2[Leadership, error] {
 	}
 }
 
-// Lead calls f once for each term in which this node is the leader. f starts
+// Lead calls f in each term in which this node is the leader. f starts
 // after the node has applied all entries of earlier terms, and after the
 // previous call of f has returned. Its context ends when the node learns that
 // it has lost leadership, when Close is called, or when ctx ends.
@@ -90,6 +91,19 @@ func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term)
 		}
 		last = t
 	}
+}
+
+// ResignAtOnce is for package hashicorp, whose users transfer leadership while they keep
+// the function of Lead waiting. After it, no change of the members waits for that function.
+func (n *Node) ResignAtOnce(private.Key) { n.resignsAtOnce.Store(true) }
+
+// suspendLeadWork is membership.ExecutorConfig.SuspendWork.
+func (n *Node) suspendLeadWork(term uint64) <-chan struct{} {
+	if n.resignsAtOnce.Load() {
+		return nil
+	}
+	// The log gives up a transfer after one election timeout.
+	return n.leadWork.Suspend(term, 2*n.config.ElectionTimeout)
 }
 
 func (n *Node) logLateError(err error) {

@@ -99,7 +99,9 @@ func (n *Node) SetAddress(ctx context.Context, id machine.NodeID, address string
 // leader. See [Node.Change] for the errors.
 //
 // The old leader first cancels its function of [Node.Lead], and waits until that has
-// returned. It then transfers leadership even if the caller has given up. The same
+// returned. After ten election timeouts, the call fails with ErrUnknown. The transfer
+// still follows, unless a later call replaces it. So if that function calls Transfer
+// itself, it should pass its own context, and return whatever the error is. The same
 // holds for a change that removes or demotes the leader.
 func (n *Node) Transfer(ctx context.Context, to machine.NodeID) error {
 	return n.editor().Transfer(ctx, to)
@@ -156,11 +158,8 @@ func (n *Node) connectMembership() {
 			s, err := FetchStatus(ctx, address, c.Client(n.number))
 			return s.ID, err
 		},
-		Notify: n.notify,
-		SuspendWork: func(term uint64) <-chan struct{} {
-			// The log gives up a transfer after one election timeout. n.leadWork is created later.
-			return n.leadWork.Suspend(term, 2*c.ElectionTimeout)
-		},
+		Notify:      n.notify,
+		SuspendWork: n.suspendLeadWork,
 		// Together they are the time for which a forwarding node waits.
 		QueueTimeout: c.responseTimeout() - c.ElectionTimeout,
 		RunTimeout:   c.ElectionTimeout,

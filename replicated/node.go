@@ -86,11 +86,13 @@ type Node struct {
 	failureAnnounced atomic.Bool
 
 	// Leadership: see connectLeadership.
-	leaders   *leadership.History[Term]
-	leadWork  *leadership.Work
-	elections *election.Starter
-	handover  *handover.Handover
-	watchdog  *watchdog.Watchdog
+	leaders  *leadership.History[Term]
+	leadWork *leadership.Work
+	// resignsAtOnce means that ResignAtOnce was called.
+	resignsAtOnce atomic.Bool
+	elections     *election.Starter
+	handover      *handover.Handover
+	watchdog      *watchdog.Watchdog
 
 	clients *serve.Server
 

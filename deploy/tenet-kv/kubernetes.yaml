@@ -89,7 +89,7 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: monitor, containerPort: 2381}
-          startupProbe: # an empty node responds once "tenet node init" has created its cluster, or it has joined one
+          startupProbe: # it also passes while the start waits, as for "tenet node init"
             httpGet: {path: /live, port: monitor}
             periodSeconds: 2
             failureThreshold: 1800

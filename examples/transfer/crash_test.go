@@ -278,3 +278,20 @@ func (b *bank) recoverAndAudit(n node, want outcomes) {
 		return err == nil && len(list) == 0
 	})
 }
+
+func TestOpenFinishesBranchesBeforeItRefusesASetting(t *testing.T) {
+	b := newBank(t)
+	n := node{Dir: t.TempDir()}
+	b.start(job{Paused: map[int]node{decided: n}}).kill()
+	require.Positive(t, b.prepared())
+	b.exec(b.my, "SET GLOBAL innodb_flush_log_at_trx_commit = 2")
+	defer b.exec(b.my, "SET GLOBAL innodb_flush_log_at_trx_commit = 1")
+
+	m, err := sqltx.Open(t.Context(), n.config(), b.pools(nil))
+	if err == nil { // a slow server has postponed the check
+		defer func() { require.NoError(t, m.Close()) }()
+		err = move(m, 1)
+	}
+	require.ErrorContains(t, err, "AllowUnsynced")
+	require.Empty(t, b.audit(outcomes{decided: true}))
+}

@@ -4,6 +4,7 @@ package transfer
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"strings"
 	"sync/atomic"
@@ -53,7 +54,7 @@ func TestCompoundStatementInAnySession(t *testing.T) {
 	b.sources[1].DSN = strings.Replace(b.sources[1].DSN, "/tenet?", "/?", 1) + "&sql_mode=ORACLE"
 	pools := b.pools(nil)
 	require.ErrorContains(t, b.refusal(pools), "name another as schema.table", "the session has no default database")
-	pools["b"] = b.poolsWith(sqltx.Options{MarkerTable: "tenet.markers"})["b"]
+	pools = map[string]*sql.DB{"a": pools["a"], "b": b.poolsWith(sqltx.Options{MarkerTable: "tenet.markers"})["b"]}
 	require.NoError(t, b.open(b.config(""), pools).Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
 		_, err := tx.DB["b"].Exec("INSERT INTO tenet.journal VALUES (1)")
 		return err

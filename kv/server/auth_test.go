@@ -285,6 +285,10 @@ func TestMetadataUpdatesAreAtomicAndOutsideTheKeySpace(t *testing.T) {
 	})
 }
 
+type withoutTheTable struct{ *client.Service }
+
+func (withoutTheTable) ApplicationVersion() uint64 { return 1 }
+
 // The third member runs the application of the versions without the table.
 func TestUsersNeedAllMembersToHaveTheTable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -292,7 +296,7 @@ func TestUsersNeedAllMembersToHaveTheTable(t *testing.T) {
 		config.Node.Peers = replicated.Peers{1: "node1:2380", 2: "node2:2380", 3: "node3:2380"}
 		config.Endpoints = replicated.Peers{1: "node1:2379", 2: "node2:2379"}
 		conn, service := c.dial(c.add(1, config), c.add(2, config)), client.NewService()
-		old := must(replicated.Start(ctx, service, replicated.Config{
+		old := must(replicated.Start(ctx, withoutTheTable{service}, replicated.Config{
 			ID: 3, Peers: config.Node.Peers, Folder: disktest.New(3).Folder(), Network: c.net.Host("node3"), SegmentBytes: 1 << 20,
 		}))
 		defer func() { require.NoError(t, old.Close(ctx)) }()

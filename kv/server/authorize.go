@@ -96,11 +96,15 @@ func (s *Server) enter(ctx context.Context, n need) (*rules, error) {
 	if n == needNothing {
 		return r, nil
 	}
-	if n == needAdmin || r.Enabled && n != needUser {
+	isStranger := s.isStranger(ctx)
+	if n == needAdmin || r.Enabled && n != needUser || isStranger && !r.Enabled {
 		if err := s.catchUp(ctx); err != nil && n != needKnownAdmin {
 			return r, err
 		}
 		r = s.rules()
+	}
+	if isStranger && !r.Enabled {
+		return r, errNoCredentials
 	}
 	u := s.identify(ctx, r)
 	if u.unknown != nil || !u.admin && n.administrative() {

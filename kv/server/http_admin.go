@@ -24,7 +24,8 @@ func (s *Server) forAdministrators(next http.Handler) http.HandlerFunc {
 }
 
 func (s *Server) checkAdministrator(r *http.Request) error {
-	ctx := peer.NewContext(r.Context(), &peer.Peer{AuthInfo: httpClientOf(r.Context()).identity})
+	client := httpClientOf(r.Context())
+	ctx := peer.NewContext(r.Context(), &peer.Peer{Addr: client.remote, AuthInfo: client.identity})
 	ctx = metadata.NewIncomingContext(ctx, metadata.Pairs(rpctypes.TokenFieldNameGRPC, r.Header.Get("Authorization")))
 	_, err := s.enter(ctx, needKnownAdmin)
 	return err

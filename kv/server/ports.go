@@ -76,7 +76,7 @@ func (c *Config) listen() (ports []clientPort, err error) {
 		ports = append(ports, clientPort{c.Listener, secure, AllProtocols})
 	}
 	if c.Listener != nil && !secure && !c.Node.Insecure {
-		const secureWay = "give the client port a certificate (flags --client-cert and --client-key)"
+		const secureWay = "give the client port certificates (flags --client-cert, --client-key and --client-ca)"
 		if err := consent.CheckBound(c.Listener.Addr(), secureWay); err != nil {
 			return ports, err
 		}

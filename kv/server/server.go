@@ -48,6 +48,8 @@ type Server struct {
 	budget  *budget
 	uploads *semaphore.Weighted // bytes of large writes
 	access  access
+	// refusesStrangers is that of the Config.
+	refusesStrangers bool
 	// updating is held by the one call of updateMetadata that runs.
 	updating chan struct{}
 	http     *http.Server
@@ -110,6 +112,7 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	}
 	c.Node.TLS = ring.forPeers()
 	given := c.Listener
+	refusesStrangers := c.refusesStrangers()
 	ports, err := c.listen()
 	defer func() {
 		for i, p := range ports {
@@ -129,6 +132,7 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	}
 	s := &Server{config: c, meta: meta.NewReplica(), ready: make(chan struct{})}
 	s.access.tokens = tokens
+	s.refusesStrangers = refusesStrangers
 	s.exporting = make(chan struct{}, 1)
 	s.updating = make(chan struct{}, 1)
 	s.keyring, s.reconfiguring = ring, make(chan struct{}, 1)
@@ -202,7 +206,8 @@ func (s *Server) serve(ports []clientPort) {
 
 func (s *Server) warnOfOpenPorts(ports []clientPort) {
 	for _, p := range ports {
-		if at, is := p.Addr().(*net.TCPAddr); is && !at.IP.IsLoopback() && p.serves != OnlyMetrics && (!p.secure || s.config.TLS.CA == "") {
+		isGuarded := p.secure && (s.config.TLS.CA != "" || s.refusesStrangers)
+		if at, is := p.Addr().(*net.TCPAddr); is && !at.IP.IsLoopback() && p.serves != OnlyMetrics && !isGuarded {
 			s.config.Node.Logger.Warn("clients need no certificate, so without Auth they can read and write all keys", "address", at.String())
 		}
 	}

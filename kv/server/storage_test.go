@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -206,9 +207,12 @@ func TestStoreOnDiskIsPrivate(t *testing.T) {
 	defer second.Listener.Close()
 	require.ErrorIs(t, failure(Start(t.Context(), second)), disk.ErrLocked)
 	if runtime.GOOS != "windows" {
-		for _, name := range []string{dir, filepath.Join(dir, storeDir)} {
-			require.Zero(t, must(os.Stat(name)).Mode()&0o007, "other users have access to %s", name)
-		}
+		require.NoError(t, filepath.WalkDir(dir, func(name string, entry fs.DirEntry, _ error) error {
+			if info, err := entry.Info(); err == nil { // the running node may have removed the file
+				require.Zero(t, info.Mode()&0o077, "other users have access to %s", name)
+			}
+			return nil
+		}))
 	}
 }
 

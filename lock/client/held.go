@@ -94,10 +94,10 @@ func (h *Held) Context() context.Context { return h.ctx }
 // or 0 if it is no longer held. Work that takes time to stop can use it to stop
 // before [Held.Context] is canceled.
 func (h *Held) Remaining() time.Duration {
-	if h.ctx.Err() != nil {
+	s := h.session
+	if h.released.Load() || s.check() != nil {
 		return 0
 	}
-	s := h.session
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return max(s.lease.Until-s.clock.now(), 0)

@@ -100,8 +100,9 @@ type Locks struct {
 	mu sync.Mutex
 	// sessions are in the order in which they were opened. Only the last one takes
 	// requests.
-	sessions   []*session
-	isStopping bool // StopWork was called
+	sessions []*session
+	// abandoned is set if a Close has left a lock to expire. Concurrent calls fail with it too.
+	abandoned error
 }
 
 // New returns a client that reaches the service through log.
@@ -275,6 +276,11 @@ func (l *Locks) join() (*session, error) {
 // as a function of Run is running. After that they expire with their TTL.
 func (l *Locks) Close(ctx context.Context) error {
 	l.StopWork(ctx, private.Key{})
+	return l.Release(ctx, private.Key{})
+}
+
+// Release is for Tenet's own services. It is the rest of [Locks.Close], after [Locks.StopWork].
+func (l *Locks) Release(ctx context.Context, _ private.Key) error {
 	var err error
 	if running, ended := l.works.stop(); len(running) > 0 {
 		err = l.closeAfterWork(ctx, running, ended)
@@ -287,12 +293,28 @@ func (l *Locks) Close(ctx context.Context) error {
 	return nil
 }
 
-func (l *Locks) closeSessions(ctx context.Context) (err error) {
+func (l *Locks) closeSessions(ctx context.Context) error {
 	l.mu.Lock()
 	sessions := l.sessions
 	l.sessions = nil
+	// This precedes the ends of the sessions, which wake the other calls of Close.
+	unfinished := make([]*Held, len(sessions))
+	for i, s := range sessions {
+		unfinished[i] = s.awaitingUnlock()
+		if h := unfinished[i]; h != nil {
+			l.abandoned = fmt.Errorf("the work under %.100q has not ended, so the lock stays held until its TTL expires: "+
+				"call Unlock when the lock's context ends, or allow more time for the shutdown: %w", h.name, context.DeadlineExceeded)
+		}
+	}
+	err := l.abandoned
 	l.mu.Unlock()
-	for _, s := range sessions {
+
+	for i, s := range sessions {
+		// Its work may still run. Renewals would keep the lock for good if no Unlock ever came.
+		if unfinished[i] != nil {
+			s.stop()
+			continue
+		}
 		err = errors.Join(err, s.close(ctx))
 	}
 	return err

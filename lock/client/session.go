@@ -276,7 +276,15 @@ func (s *session) close(ctx context.Context) error {
 	if s.check() != nil {
 		return nil // it was lost, with all locks, and their holders know
 	}
-	unfinished := s.awaitingUnlock()
+	s.stop()
+	if _, err := s.giveBack(ctx, lock.Close{Session: s.id}); err != nil {
+		return fmt.Errorf("session %d stays open until its TTL expires: %w", s.id, outcome.Unknown(err))
+	}
+	return nil
+}
+
+// stop ends the session for this client, and leaves it to expire at the service.
+func (s *session) stop() {
 	s.mu.Lock()
 	s.end(ErrReleased)
 	s.expiry.Stop()
@@ -286,13 +294,4 @@ func (s *session) close(ctx context.Context) error {
 	}
 	s.mu.Unlock()
 	s.renewing.Wait(s.rt)
-	if unfinished != nil {
-		// Its work may still run. Renewals would keep the lock for good if no Unlock ever came.
-		return fmt.Errorf("the work under %.100q has not ended, so the lock stays held until its TTL expires: "+
-			"call Unlock when the lock's context ends, or allow more time for the shutdown: %w", unfinished.name, context.DeadlineExceeded)
-	}
-	if _, err := s.giveBack(ctx, lock.Close{Session: s.id}); err != nil {
-		return fmt.Errorf("session %d stays open until its TTL expires: %w", s.id, outcome.Unknown(err))
-	}
-	return nil
 }

@@ -183,8 +183,6 @@ func (all *works) stop() ([]*workContext, <-chan struct{}) {
 // until that has ended or ctx does. If it has, StopWork also waits for the releases.
 func (l *Locks) StopWork(ctx context.Context, _ private.Key) {
 	l.mu.Lock()
-	isFirst := !l.isStopping
-	l.isStopping = true
 	l.shut()
 	l.mu.Unlock()
 
@@ -220,9 +218,7 @@ func (l *Locks) StopWork(ctx context.Context, _ private.Key) {
 		// A release ends within 2 s of its cancellation. It is no reason to keep the other locks.
 		<-sched.Wait(l.rt, ended)
 	}
-	if isFirst { // a service calls StopWork and then Close, and must not wait twice
-		l.awaitUnlocks(ctx)
-	}
+	l.awaitUnlocks(ctx)
 }
 
 // awaitUnlocks waits for the locks outside Run. The caller of Close may itself hold one,

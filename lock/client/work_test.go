@@ -182,6 +182,27 @@ func TestALockThatIsNotUnlockedOutlastsClose(t *testing.T) {
 	})
 }
 
+func TestConcurrentClosesAgreeOnALockOutsideRun(t *testing.T) {
+	for name, secondLimit := range map[string]time.Duration{"both wait": time.Minute, "the second gives up": time.Second} {
+		t.Run(name, func(t *testing.T) {
+			eachClient(t, func(t *testing.T, l, _ *Locks) {
+				held := must(t, l, "plain")
+				worked := waits(func() error {
+					_ = cleansUpFor(5 * time.Second)(held.Context())
+					return held.Unlock(t.Context())
+				})
+				first := waits(func() error { return l.Close(limited(t, time.Minute)) })
+				require.Positive(t, held.Remaining(), "it is still held")
+
+				isComplete := secondLimit == time.Minute
+				require.Equal(t, isComplete, l.Close(limited(t, secondLimit)) == nil)
+				require.Equal(t, isComplete, <-first == nil)
+				require.Equal(t, isComplete, <-worked == nil)
+			})
+		})
+	}
+}
+
 func TestCloseDoesNotWaitForAReleasedLock(t *testing.T) {
 	eachClient(t, func(t *testing.T, l, _ *Locks) {
 		require.NoError(t, must(t, l, "done").Run(t.Context(), func(context.Context) error { return nil }))

@@ -179,6 +179,7 @@ func (r *Raft) launch(name raft.ServerID, c replicated.Config, servers []raft.Se
 	ctx, cancel := context.WithCancel(r.running)
 	ended := make(chan error, 1)
 	var work sync.WaitGroup
+	n.ResignAtOnce(private.Key{})
 	work.Go(func() { ended <- n.Lead(ctx, r.lead) })
 	work.Go(func() { r.tend(ctx, n) })
 	r.used, r.ended, r.release = true, ended, func() error {

@@ -79,6 +79,20 @@ func TestATransferThatTheWorkOutlastsFailsAndFollowsLater(t *testing.T) {
 	})
 }
 
+func TestALaterChangeTakesAResignationBack(t *testing.T) {
+	onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, _ replicated.Log) {
+		starts := leadSlowly(t, c, 20*time.Second)
+		leader := <-starts
+		n := c.Node(leader)
+		members := n.Members()
+		require.ErrorIs(t, n.Remove(limited(t, time.Second), leader), replicated.ErrUnknown)
+		require.NoError(t, n.Change(soon(t), members...))
+
+		require.Equal(t, leader, <-starts)
+		require.Equal(t, members, n.Members())
+	})
+}
+
 func TestWorkStartsAgainIfItsSuccessorIsLost(t *testing.T) {
 	onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, _ replicated.Log) {
 		starts := leadSlowly(t, c, 20*time.Second)
@@ -105,16 +119,23 @@ func TestOtherEditsLeaveTheWorkAlone(t *testing.T) {
 }
 
 func TestTheWorkCanTransferLeadershipItself(t *testing.T) {
-	onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, _ replicated.Log) {
-		leader := c.Leader()
-		other := leader%3 + 1
-		calls := 0
-		err := c.Node(leader).Lead(limited(t, 10*time.Second), func(ctx context.Context, _ *replicated.Term) error {
-			calls++
-			return c.Node(leader).Transfer(ctx, other)
+	for name, usesOwnContext := range map[string]bool{"with its context": true, "with one that never ends": false} {
+		t.Run(name, func(t *testing.T) {
+			onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, _ replicated.Log) {
+				leader := c.Leader()
+				other := leader%3 + 1
+				calls := 0
+				err := c.Node(leader).Lead(limited(t, 20*time.Second), func(ctx context.Context, _ *replicated.Term) error {
+					calls++
+					if !usesOwnContext {
+						ctx = t.Context()
+					}
+					return c.Node(leader).Transfer(ctx, other)
+				})
+				require.ErrorIs(t, err, context.DeadlineExceeded)
+				require.Equal(t, 1, calls)
+				require.Equal(t, other, c.Leader())
+			})
 		})
-		require.ErrorIs(t, err, context.DeadlineExceeded)
-		require.Equal(t, 1, calls)
-		require.Equal(t, other, c.Leader())
-	})
+	}
 }

@@ -24,6 +24,9 @@ const (
 	unsyncedAdvice   = "or set Options.AllowUnsynced if the data may be lost"
 )
 
+// errRisky marks the refusals under which recovery still works.
+var errRisky = fmt.Errorf("%w safely", errUnsuitable)
+
 // admit fails until the server has once been seen with settings that keep
 // transactions atomic.
 //
@@ -43,7 +46,7 @@ func (d *database) admit(ctx context.Context) error {
 	refused := slices.Concat(d.risks.crash, d.risks.failover)
 	d.mu.Unlock()
 	if len(refused) > 0 {
-		return fmt.Errorf("%w: %s", errUnsuitable, strings.Join(refused, "; "))
+		return fmt.Errorf("%w: %s", errRisky, strings.Join(refused, "; "))
 	}
 	d.admitted.Store(true)
 	return nil

@@ -35,7 +35,12 @@ import (
 	"github.com/tenet-go/tenet/twopc/coordinator"
 )
 
-const probeTimeout = 2 * time.Second
+const (
+	probeTimeout = 2 * time.Second
+	// leftoverTimeout limits finishLeftovers, which looks at its progress after each leftoverPause.
+	leftoverTimeout = 10 * time.Second
+	leftoverPause   = 100 * time.Millisecond
+)
 
 // Manager runs transactions across databases. It is safe for concurrent use.
 // Shutdown and Close leave the pools open.
@@ -69,6 +74,8 @@ func Open(ctx context.Context, config coordinator.Config, databases map[string]*
 	}
 	if err = m.probe(ctx); err == nil {
 		m.Coordinator, err = coordinator.Open(ctx, config)
+	} else if errors.Is(err, errRisky) {
+		finishLeftovers(ctx, config)
 	}
 	if err != nil {
 		m.release()
@@ -79,6 +86,34 @@ func Open(ctx context.Context, config coordinator.Config, databases map[string]*
 		m.release()
 	}()
 	return m, nil
+}
+
+// finishLeftovers lets recovery finish the branches that a crash has left, before Open refuses
+// a setting. They would otherwise keep their locks in all databases until that is corrected.
+// With a replicated log, the other nodes do that. Its errors add nothing to the refusal.
+func finishLeftovers(ctx context.Context, config coordinator.Config) {
+	ctx, cancel := context.WithTimeout(ctx, leftoverTimeout)
+	defer cancel()
+	// Without leftovers, a refusal must not even create the data directory.
+	if list, _ := coordinator.Inspect(ctx, config); !slices.ContainsFunc(list, endsByItself) {
+		return
+	}
+	c, err := coordinator.Open(ctx, config)
+	if err != nil {
+		return
+	}
+	defer func() { _ = c.Close() }()
+	for ctx.Err() == nil {
+		if list, err := c.InDoubt(ctx); err == nil && !slices.ContainsFunc(list, endsByItself) {
+			_ = c.Shutdown(ctx)
+			return
+		}
+		time.Sleep(leftoverPause)
+	}
+}
+
+func endsByItself(t coordinator.Transaction) bool {
+	return t.State != coordinator.Unvouched && t.State != coordinator.Damaged
 }
 
 // Inspect lists the transactions in doubt of a stopped application, and changes

@@ -126,8 +126,8 @@ func (risky) failoverRisks(context.Context, *sql.Conn, server) ([]string, error)
 func TestEachRiskNeedsItsOwnConsent(t *testing.T) {
 	for options, refusal := range map[Options]string{
 		{}:                                      "unsynced, .*AllowUnsynced.*; asynchronous, .*NoFailover",
-		{NoFailover: true}:                      "commit: unsynced, [^;]*$",
-		{AllowUnsynced: true}:                   "commit: asynchronous, [^;]*$",
+		{NoFailover: true}:                      "safely: unsynced, [^;]*$",
+		{AllowUnsynced: true}:                   "safely: asynchronous, [^;]*$",
 		{NoFailover: true, AllowUnsynced: true}: "",
 	} {
 		d := newTestDatabase(t, down{}, options)

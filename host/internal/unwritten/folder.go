@@ -2,6 +2,7 @@ package unwritten
 
 import (
 	"path"
+	"syscall"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -35,7 +36,11 @@ func (f folder) watchFile(name string, inner disk.File, err error) (disk.File, e
 	if err != nil {
 		return nil, err
 	}
-	return file{inner, f.watcher, path.Join(f.path, name)}, nil
+	watched := file{inner, f.watcher, path.Join(f.path, name)}
+	if conn, isReal := inner.(syscall.Conn); isReal {
+		return realFile{watched, conn}, nil
+	}
+	return watched, nil
 }
 
 func (f folder) Rename(from, to string) error {
@@ -71,6 +76,13 @@ type file struct {
 	disk.File
 	watcher *Watcher
 	path    string
+}
+
+// A realFile keeps the access to the descriptor, with which package blob paces the disk.
+// A failure there fails the snapshot, which has a report of its own.
+type realFile struct {
+	file
+	syscall.Conn
 }
 
 func (f file) WriteAt(b []byte, offset int64) (int, error) {

@@ -72,3 +72,12 @@ func TestReportsAreBoundedAndEnd(t *testing.T) {
 		require.Empty(t, w.Problems())
 	})
 }
+
+func TestARealFileKeepsItsDescriptor(t *testing.T) {
+	dir, err := disk.OS(t.TempDir())
+	require.NoError(t, err)
+	f, err := New(nil).Watch(dir).Create("file")
+	require.NoError(t, err)
+	require.Implements(t, (*syscall.Conn)(nil), f)
+	require.NoError(t, f.Close())
+}

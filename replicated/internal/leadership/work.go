@@ -32,7 +32,7 @@ type call struct {
 	isSuspended bool
 }
 
-// A pause keeps the functions of one term from starting.
+// A pause keeps the functions of a term from starting.
 type pause struct {
 	term   uint64
 	length time.Duration
@@ -45,7 +45,7 @@ func NewWork(rt *sched.Scheduler, cause error) *Work { return &Work{rt: rt, caus
 // Run calls f, unless Stop was called. If f is suspended and ctx outlasts the pause, Run
 // passes its error to interrupted, and calls it again.
 func (w *Work) Run(ctx context.Context, term uint64, f func(context.Context) error, interrupted func(error)) error {
-	for w.awaitEndOfPause(ctx, term) {
+	for ctx.Err() == nil && w.awaitEndOfPause(ctx, term) {
 		isSuspended, err := w.call(ctx, term, f)
 		if !isSuspended {
 			return err
@@ -75,9 +75,9 @@ func (w *Work) awaitEndOfPause(ctx context.Context, term uint64) bool {
 	}
 }
 
-// leftOfPause needs w.mu.
+// leftOfPause needs w.mu. A pause also covers earlier terms, whose contexts may not have ended yet.
 func (w *Work) leftOfPause(term uint64) time.Duration {
-	if w.pause.length == 0 || w.pause.term != term {
+	if w.pause.length == 0 || w.pause.term < term {
 		return 0
 	}
 	return w.rt.Until(w.pause.until)

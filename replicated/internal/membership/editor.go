@@ -135,6 +135,7 @@ func (attempt Editor) editOne(ctx context.Context, verb message.Verb, m replog.M
 // the error to return if no attempt may have taken effect.
 func (attempt Editor) retry(ctx context.Context, e message.Edit, effect error) (string, error) {
 	reason := "no leader has responded"
+	workAttempts := 0
 	for {
 		o, err := attempt(ctx, e)
 		if o.Kind == rsm.Applied {
@@ -155,6 +156,12 @@ func (attempt Editor) retry(ctx context.Context, e message.Edit, effect error) (
 		reason = cmp.Or(o.Result, reason)
 		if err != nil {
 			return "", fmt.Errorf("replicated: %v: %s: %w: %w", e, reason, effect, err)
+		}
+		if o.Result == workRuns.Result {
+			workAttempts++
+		}
+		if workAttempts == maxWorkAttempts {
+			return "", fmt.Errorf("replicated: %v: %s, and then makes the change: %w", e, reason, rsm.ErrUnknown)
 		}
 	}
 }

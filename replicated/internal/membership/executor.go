@@ -219,6 +219,9 @@ func (x *Executor) decide(m machine.Machine, r request, committed uint64) (machi
 	if w := r.resumes; w != nil && (w != x.waiting.get() || !x.isCurrent(w)) {
 		return nil, decision{outcome: notApplied}
 	}
+	if r.resigns != nil && !x.resigning.holds(r.resigns) {
+		return nil, decision{outcome: notApplied}
+	}
 	p := planner{
 		log:        x.config.Log,
 		peers:      x.config.Peers,
@@ -231,6 +234,9 @@ func (x *Executor) decide(m machine.Machine, r request, committed uint64) (machi
 	op, o := p.plan(r)
 	if op != nil && p.deposes(r, o) {
 		if idle := x.config.SuspendWork(p.view.Term); idle != nil {
+			if r.changesMembers() && !r.yields {
+				x.setWaiting(nil)
+			}
 			x.resignWhen(idle, r, p.view.Term)
 			return nil, decision{outcome: workRuns}
 		}
@@ -249,6 +255,9 @@ func (x *Executor) decide(m machine.Machine, r request, committed uint64) (machi
 	accepted := o.Kind == rsm.Applied || o.Kind == rsm.Unknown
 	if accepted && r.changesMembers() && !r.yields {
 		x.setWaiting(d.waiting)
+	}
+	if accepted && r.Verb != message.ListMembers && !r.yields {
+		x.resigning.cancel()
 	}
 	return op, d
 }

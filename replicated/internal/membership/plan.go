@@ -37,6 +37,8 @@ type request struct {
 	yields bool
 	// resumes is set if the leader repeats the edit for a caller that has left.
 	resumes *waitingEdit
+	// resigns is the same for an edit that has waited for the leader's work.
+	resigns *request
 }
 
 // changesMembers reports whether the edit is meant to.

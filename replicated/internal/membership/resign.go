@@ -14,23 +14,39 @@ import (
 // workRuns is the outcome of an attempt meanwhile.
 var workRuns = rsm.Outcome{Kind: rsm.Unknown, Result: "the leader waits for its function of Lead to return"}
 
-// resignation holds the latest such edit. The leader completes it without its caller,
-// who may be one of those functions. It is safe for concurrent use.
+// maxWorkAttempts is after how many of those a caller gives up, which takes as many election
+// timeouts. The caller may be the very function that the leader waits for.
+const maxWorkAttempts = 10
+
+// resignation holds such an edit, until a later one replaces it. The leader completes it
+// without its caller. It is safe for concurrent use.
 type resignation struct {
 	mu   sync.Mutex
-	edit request
+	edit *request // nil if there is none
 	term uint64
 	// done is nil unless a goroutine waits for the work. It is closed after the edit's attempt.
 	done chan struct{}
 }
 
+func (s *resignation) cancel() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.edit = nil
+}
+
+func (s *resignation) holds(edit *request) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.edit == edit
+}
+
 // resignWhen attempts an edit once idle is closed, unless the term has ended or a later
-// call has replaced the edit. It does not block.
+// edit has replaced it. It does not block.
 func (x *Executor) resignWhen(idle <-chan struct{}, r request, term uint64) {
 	s := &x.resigning
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.edit = r
+	s.edit = &r
 	s.term = term
 	if s.done != nil || !x.config.Life.BeginTask() {
 		return
@@ -58,9 +74,12 @@ func (x *Executor) resign(idle <-chan struct{}) {
 	defer close(done)
 
 	// A node that closes hands over by itself.
-	if life.Open().Err() == nil && x.config.Views.Current().Term == term {
-		x.takeTurn(life.Open(), edit)
+	if edit == nil || life.Open().Err() != nil || x.config.Views.Current().Term != term {
+		return
 	}
+	r := *edit
+	r.resigns = edit
+	x.takeTurn(life.Open(), r)
 }
 
 // awaitResignation paces the attempts of a caller. It waits for up to RunTimeout.

@@ -345,6 +345,11 @@ func (e *etcdFlags) completeClients() error {
 	if err := (*list)(&c.ClientHosts).Set(e.clientHosts); err != nil {
 		return fmt.Errorf("--client-cert-allowed-hostname: %w", err)
 	}
+	if e.clientAuth {
+		if err := requireTLS("--client-cert-auth", slices.Concat(e.listenClient, e.listenHTTP)); err != nil {
+			return err
+		}
+	}
 	if !secure {
 		c.TLS = server.TLS{}
 		e.ignoreSet("no client URL uses TLS", "auto-tls", "cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "tls-min-version", "tls-max-version", "cipher-suites")

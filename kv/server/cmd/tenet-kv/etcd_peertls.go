@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/creation"
 	"github.com/tenet-go/tenet/kv/server/internal/peertls"
 )
 
@@ -18,6 +20,11 @@ func (e *etcdFlags) completePeerTLS() error {
 	files := &e.peerTLS
 	files.NoRoles = true // the certificates of etcd have none
 	secure := isSecure(e.listenPeer[0])
+	if e.peerAuth {
+		if err := requireTLS("--peer-client-cert-auth", e.listenPeer); err != nil {
+			return err
+		}
+	}
 	hasFiles := files.Cert != "" && files.Key != "" && files.CA != ""
 	automatic := e.peerAutoTLS && !e.peerAuth && files.Cert+files.Key+files.CA+files.ClientCert+files.ClientKey == ""
 
@@ -48,6 +55,17 @@ func (e *etcdFlags) completePeerTLS() error {
 	}
 	e.network = peertls.New(cmp.Or(node.Network, transport.TCP), secure, addTLS)
 	node.Network = e.network
+	return nil
+}
+
+// requireTLS fails if a flag that demands certificates cannot hold at a URL which other machines reach.
+func requireTLS(flag string, urls []string) error {
+	for _, url := range urls {
+		address, isPlain := strings.CutPrefix(url, "http://")
+		if isPlain && !creation.IsLocal(nil, address) {
+			return fmt.Errorf("%s cannot protect %s, which is open to everybody: use https, or leave that flag out", flag, url)
+		}
+	}
 	return nil
 }
 

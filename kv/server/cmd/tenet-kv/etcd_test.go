@@ -138,6 +138,8 @@ func TestBadEtcdFlagsStartNoServer(t *testing.T) {
 		"--listen-peer-urls=http://127.0.0.1:0,https://127.0.0.1:0":   "both http and https",
 		"--listen-client-urls=https://127.0.0.1:0":                    "needs a certificate",
 		"--listen-client-urls=https://127.0.0.1:0 --client-cert-auth": "needs --trusted-ca-file",
+		"--listen-client-urls=http://0.0.0.0:0 --client-cert-auth":    "cannot protect http://0.0.0.0:0",
+		"--listen-peer-urls=http://0.0.0.0:0 --peer-client-cert-auth": "cannot protect http://0.0.0.0:0",
 		"--initial-advertise-peer-urls=https://127.0.0.1:0":           "without TLS",
 	} {
 		dir := t.TempDir()
@@ -265,4 +267,9 @@ func TestMembersFromDNSAgree(t *testing.T) {
 	require.Equal(t, []string{"a.test:1", "b.test:1"}, []string{a.Peers[a.ID], a.Peers[b.ID]})
 	_, err = discover("third", "a.test:2")
 	require.ErrorContains(t, err, "0 SRV records")
+}
+
+func TestAPlainURLOnLoopbackMayStandBesideClientCertificates(t *testing.T) {
+	urls := []string{"https://10.0.0.1:2379", "http://127.0.0.1:2379", "http://localhost:2379", "http://[::1]:2379", "unix://etcd.sock"}
+	require.NoError(t, requireTLS("--client-cert-auth", urls))
 }

@@ -1,9 +1,11 @@
 package main
 
 import (
+	"io"
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -16,6 +18,22 @@ const (
 	// monitorTimeout ends the connections of clients that are stuck.
 	monitorTimeout = 10 * time.Second
 )
+
+// monitorRoutes answers the probes also while the start waits, as for room on the disk.
+type monitorRoutes struct {
+	started atomic.Pointer[http.Handler]
+}
+
+func (m *monitorRoutes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	switch handler := m.started.Load(); {
+	case handler != nil:
+		(*handler).ServeHTTP(w, r)
+	case r.URL.Path == "/live": // a restart would only begin the wait anew
+		_, _ = io.WriteString(w, "ok\n") // the client is gone
+	default:
+		http.Error(w, "the member is still starting: its log says what it waits for", http.StatusServiceUnavailable)
+	}
+}
 
 // serveMonitor serves the monitoring port until its listener is closed.
 func serveMonitor(l net.Listener, handler http.Handler) {

@@ -131,20 +131,20 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 	defer stopPacing()
 	limitMemory(&c, memlimit.FromCgroup)
 	ctx := command.Context()
-	var l net.Listener
+	var routes monitorRoutes
 	if web != "" { // before the first start stores the members
-		if l, err = net.Listen("tcp", web); err != nil {
+		l, err := net.Listen("tcp", web)
+		if err != nil {
 			return fmt.Errorf("--http: %w", err)
 		}
 		defer l.Close()
+		go serveMonitor(l, &routes)
 	}
 	s, err := server.Start(ctx, c)
 	if err != nil {
 		return err
 	}
-	if l != nil {
-		go serveMonitor(l, monitor.Handler(s.Monitored()))
-	}
+	routes.started.Store(new(monitor.Handler(s.Monitored())))
 	if s.Ready(ctx) == nil {
 		node, _ := s.Node().Status() // the ID is always set
 		fmt.Fprintf(command.OutOrStdout(), "node %d serves clients at %s\n", node.ID, s.Addr())
