@@ -5,7 +5,7 @@ go 1.27.0
 require (
 	github.com/hashicorp/raft v1.7.3
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270109214514-1a668bed1dac
+	github.com/tenet-go/tenet v0.0.0-20270110000821-2a8dc88998a9
 	go.etcd.io/bbolt v1.5.1
 	go.uber.org/goleak v1.3.0
 )
