@@ -128,7 +128,7 @@ func serve(j job) (err error) {
 	defer closing(func() error { return os.RemoveAll(dir) })
 	var options sqltx.Options
 	if j.Variant == marked {
-		options.MarkerTable = "markers"
+		options.MarkerTable = "tenet_markers" // MariaDB has it by default
 	}
 	manager, err := open(filepath.Join(dir, "log"), pgConnector, myConnector, options)
 	if err != nil {
@@ -151,6 +151,7 @@ func create(server *sqlserver.Server, ids string) error {
 	}
 	defer func() { _ = db.Close() }()
 	for _, statement := range []string{
+		"CREATE TABLE tenet_markers (branch VARCHAR(64) PRIMARY KEY)",
 		"CREATE TABLE accounts (id INT PRIMARY KEY, balance BIGINT)",
 		"INSERT INTO accounts SELECT seq, 0 FROM " + ids,
 	} {
@@ -230,7 +231,7 @@ func (b bank) awaitSweep() error {
 	defer cancel()
 	for _, db := range []*sql.DB{b.pg, b.my} {
 		for left := 1; left > 0; time.Sleep(20 * time.Millisecond) {
-			if err := db.QueryRowContext(ctx, "SELECT COUNT(*) FROM markers").Scan(&left); err != nil {
+			if err := db.QueryRowContext(ctx, "SELECT COUNT(*) FROM tenet_markers").Scan(&left); err != nil {
 				return fmt.Errorf("wait for the deletion of markers: %w", err)
 			}
 		}
