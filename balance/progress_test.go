@@ -126,11 +126,12 @@ func TestTheSecondRequestOfAConnection(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withFleet(t, func(t *testing.T, f *fleet) {
-				f.script(t, respondOK, c.second, respondOK)
+				replies := []reply{respondOK, c.second, respondOK}
+				f.script(t, replies...)
 				transport := f.inOrder(firstIsFirst, "a", "working")
 				require.Equal(t, 200, statusOf(t, transport, "GET", nil))
 				require.Equal(t, c.status, statusOf(t, transport, "GET", nil))
-				require.EqualValues(t, c.failures, transport.Pool.Status()[0].Failures)
+				require.Equal(t, c.failures, transport.Pool.Status()[0].Failures)
 			})
 		})
 	}
@@ -140,7 +141,8 @@ func TestARefusedRequestThatCannotMoveIsLeftToNetHTTP(t *testing.T) {
 	for _, config := range []Config{{Policy: Maglev}, {RetryPercent: -1}} {
 		t.Run(fmt.Sprint(config.Policy), func(t *testing.T) {
 			withFleet(t, func(t *testing.T, f *fleet) {
-				f.script(t, refuseStream, refuseStream, respondOK)
+				replies := []reply{refuseStream, refuseStream, respondOK}
+				f.script(t, replies...)
 				require.Equal(t, 200, statusOf(t, f.inOrder(config, "a", "b"), "GET", nil))
 			})
 		})
