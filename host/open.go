@@ -242,6 +242,10 @@ func (h *Host) openLog() error {
 	}
 
 	h.room = room.New(h.rt, room.Config{
+		Regained: func() {
+			h.unwritten.NoteRoom()
+			h.history.FlushSoon() // its last write may have failed
+		},
 		Life:    h.life,
 		Log:     h.log.Stats,
 		Left:    func() (int64, error) { return h.log.Left(private.Key{}) },

@@ -126,12 +126,15 @@ func (r *lockRunner) work(tree *proctree.Tree) (code int, err error) {
 	if err != nil {
 		return exitLockFailed, err
 	}
+	var held *client.Held
 	defer func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
+		if held != nil {
+			_ = held.Unlock(ctx) // after a failure, Close ends the whole session, or says why it cannot
+		}
 		err = errors.Join(err, locks.Close(ctx), conn.Close())
 	}()
-	var held *client.Held
 	signal := interruptible(tree, func(ctx context.Context) { held, err = r.acquire(ctx, locks) })
 	switch {
 	case signal != 0:

@@ -34,6 +34,8 @@ type Config struct {
 	Left    func() (bytes int64, cause error)
 	Network control.Network
 	Logger  *slog.Logger
+	// Regained is called when the log has room again. It must not block.
+	Regained func()
 }
 
 // Reporter is safe for concurrent use. It has no goroutine and no timer without a shortage.
@@ -108,6 +110,7 @@ func (r *Reporter) update() {
 		r.config.Logger.Warn(shortage.Describe(s.Ahead.Error(), shortage.Remedy(s.Ahead), full))
 	case s.Ahead == nil:
 		r.config.Logger.Info("the log has room again")
+		r.config.Regained()
 	}
 
 	room := r.measure(s)

@@ -53,6 +53,14 @@ func (w *Watcher) Note(path string, err error) {
 	delete(w.failures, path)
 }
 
+// NoteRoom ends the reports of a shortage, after a sign that it is over. Some files are
+// never written again, such as that of a snapshot which a later one replaces.
+func (w *Watcher) NoteRoom() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	maps.DeleteFunc(w.failures, func(_ string, f failure) bool { return shortage.Is(f.err) })
+}
+
 // noteFailure takes the result of one step, whose success shows nothing.
 func (w *Watcher) noteFailure(path string, err error) {
 	// Callers try names on purpose, and those errors are not the disk's.
