@@ -263,7 +263,7 @@ func (l *Locks) join() (*session, error) {
 	return nil, nil
 }
 
-// Close releases all locks and fails all waiting requests. After an error, some
+// Close fails all waiting requests, and returns once no lock is held. After an error, some
 // locks may stay held until their TTL expires. So may a lock whose context has ended
 // with ErrLost, which is no error of Close. Like Unlock, Close keeps trying
 // after ctx is done, for up to 2 s per session, and 2 s more if [Held.Run] is releasing a lock.

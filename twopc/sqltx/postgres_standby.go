@@ -95,7 +95,7 @@ func awaitStandbys(ctx context.Context, conn *sql.Conn) error {
 		progress = "write_lsn"
 	}
 	// Without pg_read_all_stats, only a standby's name is visible. The write is then
-	// the only evidence, which assumes that nobody else has canceled it. So
+	// the only evidence, which assumes that no other session has canceled it. So
 	// failoverRisks asks for that role.
 	query := "SELECT COALESCE(application_name, '') FROM pg_catalog.pg_stat_replication " +
 		"WHERE state IS NULL OR sync_priority > 0 AND " + progress + " >= " + literal(position)

@@ -42,8 +42,8 @@ type pause struct {
 // NewWork returns a Work without functions.
 func NewWork(rt *sched.Scheduler, cause error) *Work { return &Work{rt: rt, cause: cause} }
 
-// Run calls f, unless Stop was called. If f is suspended and ctx outlasts the pause, Run
-// passes its error to interrupted, and calls it again.
+// Run calls f, unless Stop was called. If f is suspended, Run passes an unexpected error to
+// interrupted. It then calls f again, if ctx outlasts the pause.
 func (w *Work) Run(ctx context.Context, term uint64, f func(context.Context) error, interrupted func(error)) error {
 	for ctx.Err() == nil && w.awaitEndOfPause(ctx, term) {
 		isSuspended, err := w.call(ctx, term, f)
@@ -83,24 +83,29 @@ func (w *Work) leftOfPause(term uint64) time.Duration {
 	return w.rt.Until(w.pause.until)
 }
 
-// call calls f once, unless a pause has begun or Stop was called.
-func (w *Work) call(ctx context.Context, term uint64, f func(context.Context) error) (isSuspended bool, _ error) {
+// call calls f once, unless a pause has begun or Stop was called. It reports a pause as a
+// suspension, so that Run waits for its end.
+func (w *Work) call(ctx context.Context, term uint64, f func(context.Context) error) (isSuspended bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	c := &call{cancel: cancel}
 
 	w.mu.Lock()
-	isStopped, isPaused := w.stopped, w.leftOfPause(term) > 0
-	if !isStopped && !isPaused {
-		w.running = append(w.running, c)
+	if w.stopped {
+		w.mu.Unlock()
+		return false, nil
 	}
+	if w.leftOfPause(term) > 0 {
+		w.mu.Unlock()
+		return true, nil
+	}
+	w.running = append(w.running, c)
 	w.mu.Unlock()
-	if isStopped || isPaused {
-		return !isStopped, nil
-	}
 
-	defer func() { isSuspended = w.end(c) }() // also after a panic
-	return false, f(ctx)
+	// The result isSuspended is set here, since the call must also end after a panic.
+	defer func() { isSuspended = w.end(c) }()
+	err = f(ctx)
+	return isSuspended, err
 }
 
 // end removes a call, and reports whether it was suspended.
