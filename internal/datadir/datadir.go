@@ -102,7 +102,7 @@ var (
 	topFile      = regexp.MustCompile(`^((IDENTITY|PEERS|ADDRESSES|NODE-(SETTINGS|GROUPS|HISTORY))(\.copy)?|LEGACY-CLUSTER-ID|FORCED-NEW-CLUSTER|ACCEPT-LOSS|(QUARANTINE|DISCARDED)-\d+)(\.new)?$`)
 	rivalsFile   = regexp.MustCompile(`^(ADDRESSES|WIPED)(\.copy)?(\.new)?$`)
 	logFile      = regexp.MustCompile(`^([0-9a-f]{8}\.(wal|spare)|new)$`)
-	blobFile     = regexp.MustCompile(`^([0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]+\.(blob|part|note|note\.new)|\d+\.writing|RESULTS(\.new)?|NOT-A-LOG)$`)
+	blobFile     = regexp.MustCompile(`^([0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]+\.(blob|part|note|note\.new)|\d+\.writing|RESULTS(\.new)?|JOINED(\.new)?|NOT-A-LOG)$`)
 	blobFolder   = regexp.MustCompile(`^blobs-\d+$`)
 )
 

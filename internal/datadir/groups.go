@@ -39,6 +39,9 @@ const StoreGroup = 1 << 30
 // write-ahead log cannot tell that once it is corrupt.
 const otherFile = "NOT-A-LOG"
 
+// JoinedFile is in the directory of a register whose node has joined.
+const JoinedFile = "JOINED"
+
 // MarkOther durably records in a group's directory whether the group is no replicated log.
 func MarkOther(groupDir disk.Folder, isOther bool) error {
 	names, err := groupDir.Names()

@@ -45,10 +45,11 @@ func TestDelete(t *testing.T) {
 		}
 		c.close()
 
-		for id := range peers { // nothing is left that could tell of it
+		for id := range peers { // its data is gone, but a Join at every start must not create it again
 			c.open(id)
 			r := register[int](c, id)
 			require.NoError(t, r.Removed(t.Context()))
+			require.ErrorIs(t, r.Join(t.Context()), group.ErrDeleted)
 			_, err := r.Read(t.Context())
 			require.ErrorIs(t, err, group.ErrNotJoined)
 		}

@@ -18,7 +18,6 @@ import (
 	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -78,9 +77,11 @@ const maxValue = 63 << 20
 type Register[T any] struct {
 	host  *host.Host
 	group *host.Group
-	first string // the fingerprint of Config.Nodes
-	retry time.Duration
-	limit int // Config.MaxValue
+	// number is Config.Group.
+	number uint64
+	first  string // the fingerprint of Config.Nodes
+	retry  time.Duration
+	limit  int // Config.MaxValue
 	// calls admits one call at a time, which may make several requests. That call
 	// owns permit and joining.
 	calls  *admission.Controller
@@ -127,7 +128,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 		}
 	}
 	r := &Register[T]{
-		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond),
+		host: h, group: g, number: c.Group, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond),
 		limit:   cmp.Or(c.MaxValue, maxValue),
 		calls:   admission.New(sched.Of(h), admission.Config{MaxCommands: 1}),
 		updates: running.InApplication(sched.Of(h)),
@@ -136,33 +137,6 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	r.app = newApplication(h, g, r.retry)
 	g.Decide(0, func(machine.Machine) machine.Op { return nil }) // so that Stepped is called
 	return r, g.Start(r.app)
-}
-
-// Join declares that this node has never voted. Call it once on each node, when
-// the cluster is created or before the first Move to the node. A second call
-// returns ErrJoined.
-//
-// It waits until the host has a cluster. A node that has lost its disk has none, so
-// it is safe to call Join on every start, unless the register was deleted.
-func (r *Register[T]) Join(ctx context.Context) error {
-	if err := r.begin(ctx); err != nil {
-		return err
-	}
-	defer r.end(ctx)
-	// Join does not wait for an abandoned request, which may lack a quorum. But an
-	// abandoned Join may not be durable yet, and ErrJoined must outlast a power loss.
-	op := paxos.Join{New: true}
-	var refusal error
-	if !r.joining && r.group.Look(ctx, func(m machine.Machine) { refusal = m.(*register.Node).Check(op) }) == nil && errors.Is(refusal, register.ErrJoined) {
-		return ErrJoined
-	}
-	_, err := r.ask(ctx, op)
-	joined := errors.Is(err, register.ErrJoined)
-	r.joining = err != nil && !joined && (r.joining || errors.Is(err, ErrUnknown))
-	if joined {
-		return ErrJoined
-	}
-	return err
 }
 
 // Read returns the current value. It sees every update that returned before the
