@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync/atomic"
 	"time"
@@ -131,10 +132,15 @@ func (h *Held) release(ctx context.Context) error {
 	return nil
 }
 
+var errAbandoned = errors.New("the client was closed before this call, so the lock blocks others until its TTL expires")
+
 func (h *Held) unlock(ctx context.Context) error {
 	s := h.session
 	// The lock's own context does not show whether it is held, since Close ends it early.
 	if s.check() != nil {
+		if s.abandoned.Load() && !h.released.Load() {
+			return errAbandoned
+		}
 		return context.Cause(h.ctx)
 	}
 	if !h.released.CompareAndSwap(false, true) {

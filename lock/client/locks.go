@@ -312,6 +312,7 @@ func (l *Locks) closeSessions(ctx context.Context) error {
 	for i, s := range sessions {
 		// Its work may still run. Renewals would keep the lock for good if no Unlock ever came.
 		if unfinished[i] != nil {
+			s.abandoned.Store(true)
 			s.stop()
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
@@ -38,6 +39,8 @@ type session struct {
 	contended *contendedLocks
 	works     *works
 	holders   holders
+	// abandoned means that Close has left the session to expire, for a lock without Unlock.
+	abandoned atomic.Bool
 
 	mu    sync.Mutex
 	lease lock.Lease

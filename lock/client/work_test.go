@@ -177,6 +177,7 @@ func TestALockThatIsNotUnlockedOutlastsClose(t *testing.T) {
 		require.Equal(t, stopTimeout, time.Since(begun))
 		err = held.Run(t.Context(), func(context.Context) error { panic("it runs after Close") })
 		require.ErrorIs(t, err, ErrClosed)
+		require.ErrorContains(t, held.Unlock(t.Context()), "blocks others until its TTL expires")
 		closed := time.Now()
 		require.WithinRange(t, <-acquired, closed.Add(defaultTTL/2), closed.Add(2*defaultTTL), "it expires")
 	})
