@@ -261,7 +261,9 @@ func (g *guard) user() *user {
 	defer g.mu.Unlock()
 	if r, old := g.server.rules(), g.held; r != g.rules && old.unknown == nil {
 		u := g.server.identify(g.ServerStream.Context(), r)
-		if u.unknown != nil || old.admin && !u.admin || !u.read.include(old.read) || !u.write.include(old.write) {
+		hasLostRights := old.admin && !u.admin || !u.read.include(old.read) || !u.write.include(old.write)
+		isShutOut := !r.Enabled && g.server.isStranger(g.ServerStream.Context())
+		if u.unknown != nil || hasLostRights || isShutOut {
 			u = &user{unknown: errRevoked}
 			g.cancel(errRevoked)
 		}

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"github.com/tenet-go/tenet/replicated"
+	"google.golang.org/grpc"
 )
 
 func TestWhichPortsRefuseStrangers(t *testing.T) {
@@ -41,5 +42,26 @@ func TestOtherMachinesAreServedOnlyWithAuth(t *testing.T) {
 		must(conn.AuthEnable(ctx))
 		require.NoError(t, enter("192.0.2.1", needNothing), "it can authenticate")
 		require.True(t, denies(enter("192.0.2.1", needUser)), "and needs to")
+
+		// Without Auth everybody has all permissions, so only the address can end a stream.
+		open := func(ip string) *guard {
+			caller := &peer.Peer{Addr: &net.TCPAddr{IP: net.ParseIP(ip)}, AuthInfo: credentials.TLSInfo{}}
+			g := &guard{ServerStream: streamOf{ctx: peer.NewContext(ctx, caller)}, server: s, rules: s.rules(), held: &user{}}
+			g.ctx, g.cancel = context.WithCancelCause(ctx)
+			return g
+		}
+		far, near := open("192.0.2.1"), open("127.0.0.1")
+		must(conn.AuthDisable(login(ctx, conn, "root")))
+		require.NoError(t, s.catchUp(ctx))
+		require.ErrorIs(t, far.user().unknown, errRevoked)
+		require.NoError(t, near.user().unknown)
 	})
 }
+
+// streamOf is a stream that has only a context.
+type streamOf struct {
+	grpc.ServerStream
+	ctx context.Context
+}
+
+func (s streamOf) Context() context.Context { return s.ctx }
