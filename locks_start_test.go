@@ -3,6 +3,8 @@ package tenet_test
 import (
 	"bytes"
 	"context"
+	"errors"
+	"io"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -208,5 +210,47 @@ func TestAClientCannotExceedTheLongestTTL(t *testing.T) {
 		err = lockFor(time.Hour + time.Second)
 		require.ErrorIs(t, err, tenet.ErrNotApplied)
 		require.ErrorContains(t, err, "the cluster allows at most 1h0m0s")
+	})
+}
+
+// booking holds the lock service in a field.
+type booking struct{ locks *lock.Service }
+
+func (b *booking) Apply(index uint64, command string) string { return b.locks.Apply(index, command) }
+func (b *booking) Snapshot() io.WriterTo                     { return b.locks.Snapshot() }
+func (b *booking) Restore(in io.Reader) error                { return b.locks.Restore(in) }
+func (b *booking) Renumber(origin string, now time.Time)     { b.locks.Renumber(origin, now) }
+
+func TestALockServiceInAFieldOnAServerWaitsToo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := transporttest.New(1)
+		start := func(c tenet.Config) (*replicated.Server, *replicated.Node) {
+			server, err := replicated.Open(c)
+			require.NoError(t, err)
+			node, err := server.Start(t.Context(), 1, &booking{lock.NewService()})
+			require.NoError(t, err)
+			return server, node
+		}
+		server, node := start(simulated(1, 1, disktest.New(1), network))
+		began := time.Now()
+		_, err := tenet.Init(t.Context(), "node1:1", replicated.ClientConfig{Network: network.Host("operator")})
+		require.NoError(t, err)
+		require.GreaterOrEqual(t, time.Since(began), lock.DefaultLongestTTL, "the init")
+		var backup bytes.Buffer
+		require.NoError(t, node.Backup(t.Context(), &backup))
+		require.NoError(t, errors.Join(node.Close(t.Context()), server.Close()))
+
+		restored := simulated(1, 1, disktest.New(2), network)
+		require.NoError(t, replicated.Restore(restored, &backup))
+		timeToServe := func() time.Duration {
+			began := time.Now()
+			server, node := start(restored)
+			require.NoError(t, node.Read(t.Context(), func() {}))
+			waited := time.Since(began)
+			require.NoError(t, errors.Join(node.Close(t.Context()), server.Close()))
+			return waited
+		}
+		require.GreaterOrEqual(t, timeToServe(), lock.DefaultLongestTTL, "the first start after a restore")
+		require.Less(t, timeToServe(), lock.DefaultLongestTTL/2, "a restart")
 	})
 }

@@ -46,6 +46,8 @@ func (a internalAPI) RefuseClients(refuse func(kind string) error) {
 
 func (a internalAPI) Waiting() error { return a.host.lobby.Waiting() }
 
+func (a internalAPI) DelayInit(delay time.Duration) { a.host.lobby.DelayInit(delay) }
+
 func (a internalAPI) GroupDir(group uint64) (disk.Folder, error) {
 	return a.host.dir.Sub(layout.BlobsDir(group))
 }

@@ -163,6 +163,9 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 
 // start starts a group that the caller has reserved.
 func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) (*Node, error) {
+	// A server that Open has made knew no application then.
+	s.host.Internal(private.Key{}).DelayInit(initDelay(app))
+
 	// The log and the application are recovered before the machine gets any input.
 	n, err := s.recoverNode(ctx, group, app)
 	if err != nil {

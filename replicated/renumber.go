@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/replicated/internal/guard"
+	"github.com/tenet-go/tenet/replicated/internal/parts"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/renumber"
 	"github.com/tenet-go/tenet/rsm"
@@ -92,12 +93,25 @@ type delayer interface {
 
 // renumberDelay returns nil if the application needs no delay.
 func (n *Node) renumberDelay() func() time.Duration {
-	app, ok := n.app.(delayer)
-	if !ok {
+	services := parts.Find[delayer](n.app)
+	if len(services) == 0 {
 		return nil
 	}
 	origin := n.identity().Origin
-	return func() time.Duration { return app.RenumberDelay(private.Key{}, origin) }
+	return func() (longest time.Duration) {
+		for _, locks := range services {
+			longest = max(longest, locks.RenumberDelay(private.Key{}, origin))
+		}
+		return longest
+	}
+}
+
+// initDelay returns how long an init must wait for the sake of an application.
+func initDelay(app rsm.StateMachine) (longest time.Duration) {
+	for _, locks := range parts.Find[delayer](app) {
+		longest = max(longest, locks.InitDelay(private.Key{}))
+	}
+	return longest
 }
 
 // proposeRenumbering is proposeOnce for the one entry that the gate does not hold back.

@@ -62,9 +62,7 @@ func (c Config) of(app rsm.StateMachine) Config {
 	if named, ok := app.(rsm.Named); ok && c.Application == "" {
 		c.Application = named.ApplicationName()
 	}
-	if locks, ok := app.(delayer); ok {
-		c.creation.Delay = locks.InitDelay(private.Key{})
-	}
+	c.creation.Delay = initDelay(app)
 	_, c.setsDatabaseAside = app.(interface{ SetsDatabaseAside(private.Key) })
 	return c
 }

@@ -38,6 +38,9 @@ type Host interface {
 	// Waiting returns why the node has no cluster, or nil. See Host.AwaitCluster.
 	Waiting() error
 
+	// DelayInit raises creation.Rule.Delay to at least this long.
+	DelayInit(time.Duration)
+
 	// GroupDir returns the directory of a group's blobs. A repair sets its files aside,
 	// and they are removed with the group. Package datadir must know their names.
 	GroupDir(group uint64) (disk.Folder, error)

@@ -72,6 +72,9 @@ type Lobby struct {
 	// reason is what the last survey has found. It is nil after the node has left.
 	reason atomic.Pointer[error]
 
+	// initDelay is the highest argument of DelayInit.
+	initDelay atomic.Int64
+
 	// turn is held for a survey and its decision.
 	turn chan struct{}
 	// due shortens the pause before the next survey.
@@ -228,7 +231,19 @@ func (l *Lobby) attempt(ctx context.Context, accepted string) creation.Response 
 		d = clusterid.Decision{Action: clusterid.Wait, Reason: err}
 	}
 	l.reason.Store(&d.Reason)
-	return l.config.Rule.Waits(d)
+	rule := l.config.Rule
+	rule.Delay = max(rule.Delay, time.Duration(l.initDelay.Load()))
+	return rule.Waits(d)
+}
+
+// DelayInit raises creation.Rule.Delay to at least this long.
+func (l *Lobby) DelayInit(delay time.Duration) {
+	for {
+		before := l.initDelay.Load()
+		if l.initDelay.CompareAndSwap(before, max(before, int64(delay))) {
+			return
+		}
+	}
 }
 
 // leave stores the cluster of a decision, and lets the groups run.
