@@ -153,6 +153,8 @@ type Config struct {
 	Network transport.Network
 
 	creation creation.Rule // see SetCreation
+	// ownerOfMembers is that of RefuseClientEdits.
+	ownerOfMembers string
 	// setsDatabaseAside is roster.Config.HasOpenDatabase.
 	setsDatabaseAside bool
 }

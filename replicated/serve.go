@@ -11,8 +11,10 @@ import (
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/replicated/internal/guard"
 	"github.com/tenet-go/tenet/replicated/internal/heartbeat"
+	"github.com/tenet-go/tenet/replicated/internal/membership"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/serve"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // Querier is implemented by applications that serve [Client.Query].
@@ -45,7 +47,7 @@ func (n *Node) serveClients() {
 		Read:         n.readForClient,
 		Look:         n.read,
 		Query:        n.querier(),
-		Edit:         n.editor(),
+		Edit:         n.editForClient,
 		RequireAdmin: n.requireAdmin,
 	})
 	heartbeats := heartbeat.New(n.rt, heartbeat.Config{
@@ -121,4 +123,16 @@ func (n polledNode) Submit(ctx context.Context, version uint64, command string) 
 	}
 	_, err := n.session.Do(ctx, deadline.Of(ctx), command)
 	return err
+}
+
+// RefuseClientEdits is for a service of Tenet that changes the members of its groups together
+// with other data. remedy says how.
+func (c *Config) RefuseClientEdits(_ private.Key, remedy string) { c.ownerOfMembers = remedy }
+
+// editForClient makes an edit that has come from a Client.
+func (n *Node) editForClient(ctx context.Context, e message.Edit) (rsm.Outcome, error) {
+	if remedy := n.config.ownerOfMembers; remedy != "" && membership.Reshapes(e, n.Members()) {
+		return membership.Refusal(membership.Invalidf("%s", remedy)), nil
+	}
+	return n.editor()(ctx, e)
 }

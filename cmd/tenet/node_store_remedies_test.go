@@ -53,9 +53,8 @@ func TestTheRemedyForAStoreWithALearner(t *testing.T) {
 		t.Run(remedy, func(t *testing.T) {
 			s := newStoreSite(t, 4, 0)
 			s.start(5)
-			onFirstShard(t, s.addresses[1], func(c *replicated.Client) error {
-				return c.Add(t.Context(), replicated.Member{ID: 5, Address: s.addresses[5], Kind: replicated.Learner})
-			})
+			learner := replicated.Member{ID: 5, Address: s.addresses[5], Kind: replicated.Learner}
+			require.NoError(t, firstShard(s.running[1]).Add(t.Context(), learner))
 			require.Contains(t, s.refused("remove", "4"), "add or remove them first")
 			s.node(remedy, map[string]string{"add": "5=" + s.addresses[5], "remove": "5"}[remedy])
 			s.node("remove", "4")
@@ -72,7 +71,7 @@ func TestTheRemedyForAStoreWithALearner(t *testing.T) {
 func TestAddCompletesARemovalFromTheFirstShard(t *testing.T) {
 	sample.Deep(t)
 	s := newStoreSite(t, 4, 0)
-	onFirstShard(t, s.addresses[1], func(c *replicated.Client) error { return c.Remove(t.Context(), 4) })
+	require.NoError(t, firstShard(s.running[1]).Remove(t.Context(), 4))
 	s.stop(4)
 	require.Contains(t, s.refused("remove", "4"), "node 4 is not a member")
 	s.node("add", "2="+s.addresses[2])

@@ -49,8 +49,8 @@ func storeStarter(t *testing.T, founders machine.NodeID, peers replicated.Peers,
 
 func TestNodeOnAStoreWithOneShard(t *testing.T) {
 	sample.Deep(t)
-	peers := replicated.Peers{}
-	start := storeStarter(t, 3, peers, map[machine.NodeID]*cluster.Store{})
+	peers, stores := replicated.Peers{}, map[machine.NodeID]*cluster.Store{}
+	start := storeStarter(t, 3, peers, stores)
 	start(1, 2, 3)
 	start(4)
 	start(5)
@@ -67,12 +67,18 @@ func TestNodeOnAStoreWithOneShard(t *testing.T) {
 	refused(whole, "remove", "--group", "1", "3")
 	refused("add --replace", "remove", "3") // there would be fewer nodes than copies of an eventual key
 
-	onFirstShard(t, peers[1], func(c *replicated.Client) error {
-		return errors.Join(
-			c.Add(t.Context(), replicated.Member{ID: 4, Address: peers[4], Kind: replicated.Learner}),
-			c.Add(t.Context(), replicated.Member{ID: 5, Address: peers[5], Kind: replicated.Learner}),
-		)
-	})
+	client, err := replicated.Dial(t.Context(), []string{peers[1]}, replicated.ClientConfig{})
+	require.NoError(t, err)
+	require.ErrorContains(t, client.Add(t.Context(), replicated.Member{ID: 4, Address: peers[4]}), whole)
+	require.ErrorContains(t, client.Remove(t.Context(), 3), whole)
+	require.ErrorContains(t, client.Demote(t.Context(), 3), whole)
+	require.NoError(t, client.Transfer(t.Context(), 2))
+	require.NoError(t, client.Close())
+
+	for _, id := range []machine.NodeID{4, 5} {
+		learner := replicated.Member{ID: id, Address: peers[id], Kind: replicated.Learner}
+		require.NoError(t, firstShard(stores[1]).Add(t.Context(), learner))
+	}
 	refused(whole, "promote", "4")
 	refused("would make voters", "add", "4="+peers[4])
 	require.NotContains(t, do(t, "node", "remove", "5", peers[1]), peers[5])
@@ -80,12 +86,8 @@ func TestNodeOnAStoreWithOneShard(t *testing.T) {
 	require.NotContains(t, do(t, "node", "remove", "3", peers[1]), peers[3])
 }
 
-// onFirstShard changes only that shard of a store, as the commands of release 7 could.
-func onFirstShard(t *testing.T, address string, change func(*replicated.Client) error) {
-	client, err := replicated.Dial(t.Context(), []string{address}, replicated.ClientConfig{})
-	require.NoError(t, err)
-	require.NoError(t, errors.Join(change(client), client.Close()))
-}
+// firstShard can change the members of only that shard, as the commands of release 7 could.
+func firstShard(s *cluster.Store) *replicated.Node { return s.Shards().Nodes()[0] }
 
 func TestNodeReplacesAndRemovesTwoDeadNodes(t *testing.T) {
 	sample.Deep(t) // it waits for the dead nodes in real time

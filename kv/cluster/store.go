@@ -118,6 +118,8 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	node.NoRepair = `leave the node stopped, and replace it under a new node ID with "tenet node add --replace"`
 	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
 	node.NoBackup = "this group is one shard of a kv/cluster: back up the whole store with cluster.Client.Backup, or with tenet node backup without --group"
+	node.RefuseClientEdits(private.Key{}, "this group is one shard of a kv/cluster, which changes its members as a whole: "+
+		"use Store.Edit, or tenet node add and remove")
 	server, names, err := replicated.OpenNamedWith(ctx, private.Key{}, node, c.data())
 	if err != nil {
 		return nil, err

@@ -87,6 +87,26 @@ func Apply(e message.Edit, before []replog.Member) ([]replog.Member, error) {
 	return after, replog.CheckChange(before, after)
 }
 
+// Reshapes reports whether an edit adds a member, removes a voter, or changes a member's kind.
+func Reshapes(e message.Edit, before []replog.Member) bool {
+	if e.Verb == message.ListMembers || e.Verb == message.TransferLeadership {
+		return false
+	}
+	after, err := editedList(e, before)
+	if err != nil {
+		return false // it fails anyway, with a better reason
+	}
+	isNew := func(m replog.Member) bool {
+		old, known := replog.Find(before, m.ID)
+		return !known || old.Kind != m.Kind
+	}
+	isLostVoter := func(m replog.Member) bool {
+		_, stays := replog.Find(after, m.ID)
+		return m.Kind == replog.Voter && !stays
+	}
+	return slices.ContainsFunc(after, isNew) || slices.ContainsFunc(before, isLostVoter)
+}
+
 // editedList returns the members after an edit, unsorted and unchecked.
 func editedList(e message.Edit, before []replog.Member) ([]replog.Member, error) {
 	if e.Verb == message.SetMembers {
