@@ -51,12 +51,27 @@ func TestANewStoreHasTodaysRules(t *testing.T) {
 	})
 }
 
+func TestANewBareServiceHasTodaysRules(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, err := replicated.Start(background, client.NewService(), simulated(1, 1, disktest.New(1), transporttest.NewLocal(1)))
+		require.NoError(t, err)
+		require.True(t, rejectsCleanly(t, n))
+		require.NoError(t, n.Close(background))
+	})
+}
+
 func TestAStoreGetsTodaysRulesWithTheirVersion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		config := simulated(1, 1, disktest.New(1), transporttest.NewLocal(1))
-		n, err := replicated.Start(background, client.NewService(), config)
+		// A wrapper does not inherit the version, and so stands for an earlier release.
+		n, err := replicated.Start(background, struct{ *client.Service }{client.NewService()}, config)
 		require.NoError(t, err)
 		require.False(t, rejectsCleanly(t, n))
+		require.NoError(t, n.Close(background))
+
+		n, err = replicated.Start(background, client.NewService(), config)
+		require.NoError(t, err)
+		require.False(t, rejectsCleanly(t, n), "a store that is in use keeps its rules")
 		require.NoError(t, n.Activate(background, 2))
 		require.True(t, rejectsCleanly(t, n))
 		require.NoError(t, n.Close(background))

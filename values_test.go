@@ -166,15 +166,17 @@ func TestAStoreAndARegisterWaitForTheFinalization(t *testing.T) {
 		network := transporttest.NewLocal(1)
 		kvDisk, registerDisk := disktest.New(1), disktest.New(2)
 		start := func() (*tenet.KV, *register.Register[string]) {
-			store, err := tenet.StartKV(background, lone(network, "kv", kvDisk))
+			config := lone(network, "kv", kvDisk)
+			config.AutoActivate = true // which must not end the way back to release 7
+			store, err := tenet.StartKV(background, config)
 			require.NoError(t, err)
 			cell, err := tenet.StartRegister[string](background, lone(network, "register", registerDisk), register.Config{})
 			require.NoError(t, err)
 			return store, cell
 		}
-		// Release 7 has activated no version in a new store, and neither does a bare service.
-		bare := lone(network, "kv", kvDisk)
-		node, err := replicated.Start(background, kvclient.NewService(), bare)
+		// Release 7 has activated no version in a new store, and neither does a wrapped service.
+		wrapped := struct{ *kvclient.Service }{kvclient.NewService()}
+		node, err := replicated.Start(background, wrapped, lone(network, "kv", kvDisk))
 		require.NoError(t, err)
 		require.NoError(t, node.Read(background, func() {}))
 		require.NoError(t, second(kv.In[int](kvclient.New(kvclient.NewService().At(node)), "").Put(background, "used", 1)))

@@ -59,7 +59,7 @@ func (n *Node) newActivator() *appversion.Activator {
 	}
 	// Other applications cannot tell which version is active, and their released builds
 	// may rely on a rollback until the first DoVersion.
-	if rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 {
+	if rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 || private.FollowerOf(n.app) != nil {
 		c.IsUnused = func() bool { return !n.used.Load() }
 	}
 	return appversion.NewActivator(c)
@@ -70,10 +70,11 @@ func (n *Node) startActivator() {
 	if n.activator.IsFounding() {
 		n.life.Go(func() { n.activator.Found(n.life.Running()) })
 	}
-	if n.config.AutoActivate {
-		n.life.Go(func() { n.activator.Follow(n.life.Running()) })
-	} else if _, ok := n.app.(activatedWhenFinal); ok {
+	// AutoActivate must not end the way back to the last release, so it comes second.
+	if _, ok := n.app.(activatedWhenFinal); ok {
 		n.life.Go(n.activateWhenFinal)
+	} else if n.config.AutoActivate {
+		n.life.Go(func() { n.activator.Follow(n.life.Running()) })
 	}
 }
 

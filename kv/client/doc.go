@@ -32,10 +32,12 @@
 // # Rules
 //
 // Version 2 of a Service has the [kv.Rules] PacedExpiry and CleanRejections.
-// tenet.StartKV activates it by itself. With replicated.Start, call Node.Activate.
+// A new cluster begins with it. In an upgraded one, tenet.StartKV activates it at the
+// finalization. With replicated.Start, call Node.Activate then.
 //
 // A state machine that embeds a Service has versions of its own. It can call
-// [Service.SetRules] when one becomes active: nodes with different rules diverge.
+// [Service.SetRules] when one becomes active: nodes with different rules diverge. If it
+// takes over the data of a plain Service, it needs version 2 and those two rules.
 //
 // See [docs/build/kv.md].
 //
