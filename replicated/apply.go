@@ -1,8 +1,11 @@
 package replicated
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 
 	"github.com/tenet-go/tenet/host/blob"
 	"github.com/tenet-go/tenet/machine"
@@ -29,7 +32,7 @@ func (n application) Apply(c machine.Command) {
 		}
 		if err != nil {
 			n.group.Fail(fmt.Errorf(
-				"replicated: cannot read the application's snapshot, so the node has stopped: %w", err))
+				"replicated: cannot read the application's snapshot, so the node has stopped: %w", n.withSnapshotRemedy(err)))
 			return
 		}
 		n.applier.PutSnapshot(s)
@@ -114,11 +117,24 @@ func (s storedSnapshot) Restore() error {
 	if n.applier.HasStopped() {
 		return nil
 	}
+	// The checksum is compared only at the end. It tells a corrupt file from one that this build cannot read.
+	if _, rest := io.Copy(io.Discard, s.in); errors.Is(rest, blob.ErrDamaged) {
+		err = n.withSnapshotRemedy(rest)
+	}
 	// The settings that this start has adopted may be the cause. See Server.Start.
 	if _, created := n.host.GroupIdentity(n.number); !created {
 		err = n.host.Retract(err)
 	}
 	return fmt.Errorf("replicated: cannot restore the application's snapshot, so the node has stopped: %w", err)
+}
+
+// withSnapshotRemedy adds what to do, if an error shows that a snapshot's file is corrupt or missing.
+func (n *Node) withSnapshotRemedy(err error) error {
+	if !errors.Is(err, blob.ErrDamaged) && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	remedy := cmp.Or(n.config.insteadOfRepair(n.log), `run "tenet node repair", or restore a backup if this is the only member`)
+	return fmt.Errorf("%w; check the disk, and %s (see docs/operate/failures.md)", err, remedy)
 }
 
 func (s storedSnapshot) restore() error {

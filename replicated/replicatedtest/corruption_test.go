@@ -163,6 +163,9 @@ func (r *revived) loseNothing() {
 	}
 	if refusal != nil {
 		r.stop(r.victim)
+		if strings.Contains(r.t.Name(), ".blob") {
+			require.ErrorContains(r.t, refusal, "tenet node repair", "the error for a snapshot has the remedy")
+		}
 		// A node that has lost its identity or peers may have to be replaced.
 		if err := replicated.Repair(r.config(r.victim)); err == nil {
 			require.NoError(r.t, r.start(r.victim))

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -278,7 +277,7 @@ func TestToolsReadCreatedGroups(t *testing.T) {
 	})
 }
 
-func TestRecoverReportsGroupsOfOtherSurvivors(t *testing.T) {
+func TestRecoverDropsNoGroupOfAnotherSurvivor(t *testing.T) {
 	farmsOfBothLogs(t, 2, func(t *testing.T, f *farm) {
 		f.create(1, 10, 1)
 		f.create(1, 12, 1)
@@ -286,11 +285,18 @@ func TestRecoverReportsGroupsOfOtherSurvivors(t *testing.T) {
 		f.add(f.create(2, 13, 2), 1)
 		f.crash(1)
 		f.crash(2)
-		var logged strings.Builder
-		c := f.config(1)
-		c.Logger = slog.New(slog.NewTextHandler(&logged, nil))
-		require.ErrorContains(t, replicated.Recover(c, f.config(2)), "node 2 has created group 13, and node 1 has not")
-		require.Contains(t, logged.String(), `not recovered" group=11`)
+		recoverFirst := func() error { return replicated.Recover(f.config(1), f.config(2)) }
+		destroyAtSecond := func(group uint64) {
+			f.open(2)
+			require.NoError(t, f.servers[2].Destroy(t.Context(), group))
+			f.crash(2)
+		}
+
+		require.ErrorContains(t, recoverFirst(), "node 2 has group 11, which node 1 has destroyed or never had")
+		destroyAtSecond(11)
+		require.ErrorContains(t, recoverFirst(), "node 2 has created group 13, and node 1 has not")
+		destroyAtSecond(13)
+		require.NoError(t, recoverFirst())
 	})
 }
 

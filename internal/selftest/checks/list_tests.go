@@ -139,6 +139,9 @@ func (l list) fullTests() (all []check) {
 		if dir == releasedDir { // the extended tests skip some of the stored data
 			one = one.in(releaseTier).about(dir)
 		}
+		if dir == "kv/server/cmd/tenet-kv" { // without it, the test of real disks skips XFS
+			one = one.needing("xfsprogs")
+		}
 		all = append(all, one)
 	}
 	return all

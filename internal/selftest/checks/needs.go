@@ -49,6 +49,7 @@ var programsOf = map[string][]string{
 	"pgbouncer": {"pgbouncer", "/usr/sbin/pgbouncer"},
 	"haproxy":   {"haproxy", "/usr/sbin/haproxy"},
 	"qemu-user": {"qemu-aarch64"},
+	"xfsprogs":  {"mkfs.xfs", "/usr/sbin/mkfs.xfs"},
 	"wine64":    {"wine64", "/usr/lib/wine/wine64"},
 }
 

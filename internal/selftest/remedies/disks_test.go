@@ -43,6 +43,20 @@ var _ = register(
 		harmless: losePower,
 	},
 	remedy{
+		name:   "a corrupt snapshot",
+		advice: []string{`run "tenet node repair", or restore a backup if this is the only member`, "; check the disk, and "},
+		on:     bothLogs,
+		cause: func(w *world) {
+			w.write(2)
+			w.must(w.replica(2).Compact())
+			w.stop(2)
+			w.corrupt(2, "blobs-1/*.blob")
+			w.failToStart(2)
+		},
+		follow:   repairAndStart,
+		harmless: losePower,
+	},
+	remedy{
 		name:   "a corrupt log whose loss cannot be accepted",
 		advice: []string{"the node has had peers, which may rely on its log"},
 		on:     bothLogs,

@@ -138,9 +138,12 @@ func (d *Directory) survive(others []*Directory) (groupRecords, error) {
 				continue // an earlier directory has it too
 			}
 			if d.Host.Destroyed(g.ID) {
-				d.logger.Warn("another survivor has a group that this node has destroyed or skipped, "+
-					"so it is not recovered", "group", g.ID, "survivor", from.node())
-				continue
+				if from == d {
+					continue // a crash has interrupted its removal
+				}
+				// The node keeps no record of which of the two it was.
+				return nil, fmt.Errorf("node %d has group %d, which node %d has destroyed or never had: recover the former, "+
+					"or, if the group is no longer needed, first remove it there with Server.Destroy", from.node(), g.ID, d.node())
 			}
 			if from.created(g.ID) && !d.created(g.ID) {
 				return nil, fmt.Errorf("node %d has created group %d, and node %d has not: "+
