@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
@@ -11,6 +12,10 @@ import (
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
 )
+
+// suspectPatience is how long an audit waits for suspects. After a power failure, a healthy
+// peer needs a few seconds to notice that its connection to this node is dead.
+const suspectPatience = 10 * time.Second
 
 // ownerKey is one owner's copy of a key.
 type ownerKey struct {
@@ -39,9 +44,16 @@ func (s *Store) audit(ctx context.Context) (doubt string, _ error) {
 		if len(keys) == 0 {
 			return "", nil
 		}
-		// They may never return, and the successor of this node may be their only spare.
 		if suspects := s.peers.view.Load().suspects; len(suspects) > 0 {
-			return fmt.Sprintf("the nodes %v do not respond, and may have given up its eventual values", suspects), nil
+			// They may never return, and the successor of this node may be their only spare.
+			if s.custody.waitedForSuspects(s.rt.Now()) >= suspectPatience {
+				return fmt.Sprintf("the nodes %v do not respond, and may have given up its eventual values", suspects), nil
+			}
+			s.rt.Sleep(settlePause)
+			if ctx.Err() != nil {
+				return "", fmt.Errorf("the nodes %v do not respond: %w", suspects, outcome.ContextErr(ctx))
+			}
+			continue
 		}
 		if err := s.requestValues(ctx, keys); err != nil {
 			return "", fmt.Errorf("the owners have not shown all values: %w", err)
@@ -107,4 +119,14 @@ func (c *custody) lacksValue() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.missing
+}
+
+// waitedForSuspects returns the time since its first call.
+func (c *custody) waitedForSuspects(now time.Time) time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.firstSuspected.IsZero() {
+		c.firstSuspected = now
+	}
+	return now.Sub(c.firstSuspected)
 }

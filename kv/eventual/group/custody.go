@@ -46,6 +46,8 @@ type custody struct {
 	// them has not: see [Store.audit].
 	awaited map[ownerKey][]eventual.Sibling
 	missing bool
+	// firstSuspected is when the audit has first met a suspect.
+	firstSuspected time.Time
 }
 
 // handoff is the transfer of a partition to one of its owners.
