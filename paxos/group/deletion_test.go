@@ -43,7 +43,10 @@ func TestDelete(t *testing.T) {
 			require.ErrorIs(t, err, group.ErrDeleted)
 			require.ErrorIs(t, r.Join(t.Context()), group.ErrDeleted)
 		}
-		c.close()
+		for id := range peers {
+			c.disks[id].Crash()
+			_ = c.hosts[id].Close() // its disk is gone
+		}
 
 		for id := range peers { // its data is gone, but a Join at every start must not create it again
 			c.open(id)

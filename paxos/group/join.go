@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/metafile"
@@ -45,9 +44,7 @@ func (r *Register[T]) Join(ctx context.Context) error {
 	hasJoined := joinErr == nil || errors.Is(joinErr, ErrJoined)
 	if hasJoined && !isMarked {
 		// The file comes second, since a crash in between must not look like a deletion.
-		if err := r.markJoined(dir); err != nil {
-			return fmt.Errorf("group: join: %w: %w", ErrUnknown, err)
-		}
+		r.markJoined(dir)
 	}
 	return joinErr
 }
@@ -78,8 +75,15 @@ func (r *Register[T]) join(ctx context.Context, isMarked bool) error {
 	return err
 }
 
-func (r *Register[T]) markJoined(dir disk.Folder) error {
-	err := host.ErrClosed // unless Hold calls the task
-	r.host.Internal(private.Key{}).Hold(func() { err = metafile.WritePlain(dir, datadir.JoinedFile, nil) })
-	return err
+// markJoined reports a failure among the host's problems, because the node has joined
+// nevertheless. The next Join tries again.
+func (r *Register[T]) markJoined(dir disk.Folder) {
+	h := r.host.Internal(private.Key{})
+	h.Hold(func() {
+		err := metafile.WritePlain(dir, datadir.JoinedFile, nil)
+		if err == nil {
+			err = dir.Sync()
+		}
+		h.NoteWrite(fmt.Sprintf("blobs-%d/%s", r.number, datadir.JoinedFile), err)
+	})
 }
