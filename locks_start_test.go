@@ -218,8 +218,12 @@ type booking struct{ locks *lock.Service }
 
 func (b *booking) Apply(index uint64, command string) string { return b.locks.Apply(index, command) }
 func (b *booking) Snapshot() io.WriterTo                     { return b.locks.Snapshot() }
-func (b *booking) Restore(in io.Reader) error                { return b.locks.Restore(in) }
 func (b *booking) Renumber(origin string, now time.Time)     { b.locks.Renumber(origin, now) }
+
+func (b *booking) Restore(in io.Reader) error {
+	b.locks = lock.NewService()
+	return b.locks.Restore(in)
+}
 
 func TestALockServiceInAFieldOnAServerWaitsToo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

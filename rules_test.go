@@ -4,12 +4,14 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/selftest/release7"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/replicated"
@@ -69,10 +71,15 @@ func TestAStoreGetsTodaysRulesWithTheirVersion(t *testing.T) {
 		require.False(t, rejectsCleanly(t, n))
 		require.NoError(t, n.Close(background))
 
+		release7.Backdate(t, config.Folder)
+
+		config.AutoActivate = true
 		n, err = replicated.Start(background, client.NewService(), config)
 		require.NoError(t, err)
-		require.False(t, rejectsCleanly(t, n), "a store that is in use keeps its rules")
-		require.NoError(t, n.Activate(background, 2))
+		time.Sleep(time.Minute) // virtual
+		require.False(t, rejectsCleanly(t, n), "it keeps the way back")
+		require.NoError(t, n.Finalize(background))
+		time.Sleep(time.Minute)
 		require.True(t, rejectsCleanly(t, n))
 		require.NoError(t, n.Close(background))
 

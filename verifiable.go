@@ -31,9 +31,6 @@ func (s verifiableKV) VersionFollower(private.Key) func(uint64) { return private
 // ignores the log index.
 func (verifiableKV) SharedEntriesVersion() uint64 { return 1 }
 
-// ActivatedWhenFinal has an upgraded cluster activate the latest version by itself.
-func (verifiableKV) ActivatedWhenFinal(private.Key) {}
-
 type verifiableLocks struct{ *lock.Service }
 
 func newVerifiableLocks(service *lock.Service) verifiableLocks {

@@ -48,6 +48,11 @@ func activationError(version uint64, err error) error {
 // own, so that one step ends an upgrade.
 type activatedWhenFinal interface{ ActivatedWhenFinal(private.Key) }
 
+func (n *Node) isActivatedWhenFinal() bool {
+	_, ok := n.app.(activatedWhenFinal)
+	return ok || private.FollowerOf(n.app) != nil
+}
+
 func (n *Node) newActivator() *appversion.Activator {
 	c := appversion.ActivatorConfig{
 		GroupID: n.number,
@@ -59,7 +64,11 @@ func (n *Node) newActivator() *appversion.Activator {
 	}
 	// Other applications cannot tell which version is active, and their released builds
 	// may rely on a rollback until the first DoVersion.
-	if rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 || private.FollowerOf(n.app) != nil {
+	followsVersions := rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 || n.isActivatedWhenFinal()
+	// An upgraded cluster keeps its way back, even if it has had no command yet.
+	isUpgrading := !n.host.IsFinal() && n.waiting() == nil
+	mustWait := isUpgrading && n.isActivatedWhenFinal()
+	if followsVersions && !mustWait {
 		c.IsUnused = func() bool { return !n.used.Load() }
 	}
 	return appversion.NewActivator(c)
@@ -71,7 +80,7 @@ func (n *Node) startActivator() {
 		n.life.Go(func() { n.activator.Found(n.life.Running()) })
 	}
 	// AutoActivate must not end the way back to the last release, so it comes second.
-	if _, ok := n.app.(activatedWhenFinal); ok {
+	if n.isActivatedWhenFinal() {
 		n.life.Go(n.activateWhenFinal)
 	} else if n.config.AutoActivate {
 		n.life.Go(func() { n.activator.Follow(n.life.Running()) })

@@ -156,6 +156,7 @@ func (s storedSnapshot) finish(applied uint64) error {
 	} else {
 		n.snapshotTaker.Restored(applied, int64(s.blob.Size))
 	}
+	n.findDelayers()
 	hashes := n.comparison.ReadSnapshotHashes(s.in, applied)
 	n.observeLog()
 	n.comparison.Restored(applied, hashes)

@@ -137,7 +137,8 @@ type Config struct {
 	TolerateDivergence bool
 	// AutoActivate makes the leader activate the version of its application as soon
 	// as all members run it, so that no operator has to. The earlier build then cannot
-	// return once the last node is upgraded. See Node.Activate.
+	// return once the last node is upgraded. See Node.Activate. Tenet's own key-value
+	// service always waits for Node.Finalize instead.
 	AutoActivate bool
 	// Logger receives log messages. With nil, warnings and errors go to
 	// slog.Default().

@@ -99,8 +99,7 @@ func ForgetSetting(c Config, name string) error {
 // if a node in others belongs to a different cluster.
 //
 // Of the groups of [Server.Create], Recover keeps those that this node has. It
-// fails if a node in others has a further one, unless this node has destroyed or
-// skipped its ID: that group is lost, with a warning to c.Logger.
+// fails if a node in others has a further one.
 //
 // The data of other services on the node, such as counters, stays as it is. Remove
 // the lost nodes from those services afterwards, and never reuse their node IDs.

@@ -91,15 +91,19 @@ type delayer interface {
 	InitDelay(private.Key) time.Duration
 }
 
+// findDelayers is called before the application runs, and after each Restore, which may
+// have replaced its fields.
+func (n *Node) findDelayers() { n.delayers.Store(new(parts.Find[delayer](n.app))) }
+
 // renumberDelay returns nil if the application needs no delay.
 func (n *Node) renumberDelay() func() time.Duration {
-	services := parts.Find[delayer](n.app)
-	if len(services) == 0 {
+	n.findDelayers()
+	if len(*n.delayers.Load()) == 0 {
 		return nil
 	}
 	origin := n.identity().Origin
 	return func() (longest time.Duration) {
-		for _, locks := range services {
+		for _, locks := range *n.delayers.Load() {
 			longest = max(longest, locks.RenumberDelay(private.Key{}, origin))
 		}
 		return longest

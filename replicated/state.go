@@ -34,6 +34,8 @@ type stateParts struct {
 	versions *appversion.Checker
 	// activator activates a version without an operator.
 	activator *appversion.Activator
+	// delayers has the lock services of the application.
+	delayers atomic.Pointer[[]delayer]
 	// used means that a client has registered in the applied entries.
 	used atomic.Bool
 	// clock gives the entries their time. It is nil unless the application has an rsm.LogView.

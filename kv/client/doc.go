@@ -32,8 +32,7 @@
 // # Rules
 //
 // Version 2 of a Service has the [kv.Rules] PacedExpiry and CleanRejections.
-// A new cluster begins with it. In an upgraded one, tenet.StartKV activates it at the
-// finalization. With replicated.Start, call Node.Activate then.
+// A new cluster begins with it. An upgraded one activates it at the finalization.
 //
 // A state machine that embeds a Service has versions of its own. It can call
 // [Service.SetRules] when one becomes active: nodes with different rules diverge. If it

@@ -143,7 +143,7 @@ func (d *Directory) survive(others []*Directory) (groupRecords, error) {
 				}
 				// The node keeps no record of which of the two it was.
 				return nil, fmt.Errorf("node %d has group %d, which node %d has destroyed or never had: recover the former, "+
-					"or, if the group is no longer needed, first remove it there with Server.Destroy", from.node(), g.ID, d.node())
+					"or omit it to continue without that group; if the group was destroyed, finish that there with Server.Destroy", from.node(), g.ID, d.node())
 			}
 			if from.created(g.ID) && !d.created(g.ID) {
 				return nil, fmt.Errorf("node %d has created group %d, and node %d has not: "+

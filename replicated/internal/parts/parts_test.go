@@ -16,10 +16,12 @@ type (
 		machine
 		name string
 	}
+	plain  struct{ fourth *service }
 	holder struct {
 		machine
 		first, second *service
 		nested        struct{ third *service }
+		plain         *plain
 		byName        map[string]*service
 	}
 )
@@ -40,6 +42,7 @@ func TestFind(t *testing.T) {
 		"two fields":          {&holder{first: a, second: b}, []*service{a, b}},
 		"nil fields":          {&holder{}, nil},
 		"a nested struct":     {nested, []*service{a}},
+		"a plain pointer":     {&holder{plain: &plain{a}}, []*service{a}},
 		"a wrapper":           {&machine{&holder{second: b}}, []*service{b}},
 		"a wrapper by value":  {machine{holder{second: b}}, []*service{b}},
 		"a map is not read":   {&holder{byName: map[string]*service{"a": a}}, nil},
