@@ -74,6 +74,7 @@ func NewRaft(conf *Config, fsm FSM, logs LogStore, stable StableStore, snaps Sna
 		Now:       time.Now,
 		Rand:      rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())),
 		Go:        r.pump.Go,
+		GoFSM:     r.pump.GoPinned,
 		Publish:   r.setStatus,
 		Observe:   r.observe,
 	})

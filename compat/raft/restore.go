@@ -28,10 +28,11 @@ const backupChunkBytes = 256 << 10
 // next leader may complete the restore.
 //
 // If FSM.Restore refuses the backup, Restore returns that error, and puts the earlier
-// state back from a snapshot that it has taken. That needs a store that retains two
-// snapshots, and a leader that lasts. Otherwise the error says that the state is gone,
-// and the servers apply nothing until Restore is called with a valid backup. Meanwhile
-// the FSM is tried again each 5 s. If it takes the backup before the undo, that stays.
+// state back from a snapshot that it has taken. That needs a leader that lasts. On
+// Windows, or with a snapshot store of your own, it also needs two retained snapshots.
+// Otherwise the error says that the state is gone, and the servers apply nothing until
+// Restore is called with a valid backup. Meanwhile the FSM is tried again each 5 s. If it
+// takes the backup before the undo, that stays.
 func (r *Raft) Restore(meta *SnapshotMeta, reader io.Reader, timeout time.Duration) error {
 	metrics.IncrCounter([]string{"raft", "restore"}, 1)
 	if err := checkBackup(meta, reader); err != nil {
@@ -44,6 +45,7 @@ func (r *Raft) Restore(meta *SnapshotMeta, reader io.Reader, timeout time.Durati
 	defer metrics.MeasureSince([]string{"raft", "restoreUserSnapshot"}, time.Now())
 
 	var before earlierState
+	defer before.release()
 	seal, err := r.replaceState(meta, reader, func(term uint64) error {
 		before = r.saveState(term)
 		return nil

@@ -3,6 +3,7 @@ package raft
 import (
 	"errors"
 	"io"
+	"runtime"
 
 	"github.com/tenet-go/tenet/compat/raft/internal/future"
 )
@@ -13,6 +14,8 @@ type earlierState struct {
 	// term is that in which the backup was appended.
 	term uint64
 	open func() (SnapshotMeta, io.ReadCloser, error)
+	// held is the snapshot if it was opened in advance, or nil.
+	held io.Closer
 }
 
 // saveState takes a snapshot while a backup holds all other logs back. A failure does
@@ -25,12 +28,32 @@ func (r *Raft) saveState(term uint64) earlierState {
 		}
 		return r.stores.OpenSnapshot(id)
 	}
-	// This store keeps only one snapshot. With others, an open one may block the FSM.
-	if _, inMemory := r.stores.Snapshots.(*InmemSnapshotStore); inMemory {
-		meta, data, err := open()
-		open = func() (SnapshotMeta, io.ReadCloser, error) { return meta, data, err }
+	if !r.mayHoldSnapshotOpen() {
+		return earlierState{term: term, open: open}
 	}
-	return earlierState{term: term, open: open}
+	// The store may retain only one snapshot, and remove this one for the backup.
+	meta, data, openErr := open()
+	held := func() (SnapshotMeta, io.ReadCloser, error) { return meta, io.NopCloser(data), openErr }
+	return earlierState{term: term, open: held, held: data}
+}
+
+// mayHoldSnapshotOpen reports whether an open snapshot outlasts its removal. With a program's
+// own store it may block the FSM, and on Windows it would fail the removal.
+func (r *Raft) mayHoldSnapshotOpen() bool {
+	switch r.stores.Snapshots.(type) {
+	case *InmemSnapshotStore:
+		return true
+	case *FileSnapshotStore:
+		return runtime.GOOS != "windows"
+	default:
+		return false
+	}
+}
+
+func (s *earlierState) release() {
+	if s.held != nil {
+		_ = s.held.Close() // it was only read
+	}
 }
 
 // currentSnapshot returns the ID of a snapshot that has the FSM's current state.

@@ -12,8 +12,9 @@ import (
 )
 
 // Resume restores the newest snapshot that can be restored and that the log
-// continues. If the FSM keeps its own state, it only notes the newest one.
-func (a *Applier) Resume(keepsState bool) error {
+// continues. If the FSM keeps its own state, it only notes the newest one. The logs up to
+// obsolete lead to no snapshot.
+func (a *Applier) Resume(keepsState bool, obsolete uint64) error {
 	snapshots, err := a.stores.ListSnapshots()
 	if err != nil || len(snapshots) == 0 {
 		return err
@@ -25,6 +26,10 @@ func (a *Applier) Resume(keepsState bool) error {
 	var failures error
 	for i, meta := range snapshots {
 		if i > 0 {
+			if meta.Index < obsolete {
+				failures = errors.Join(failures, fmt.Errorf("the log does not continue snapshot %s", meta.ID))
+				break
+			}
 			if _, err := a.stores.Log(meta.Index + 1); err != nil {
 				failures = errors.Join(failures, fmt.Errorf("the log does not continue snapshot %s: %w", meta.ID, err))
 				break

@@ -16,7 +16,9 @@ type Pump struct {
 
 	events chan func()
 	// idle hands a job to a worker that waits for one.
-	idle    chan Job
+	idle chan Job
+	// pinned has the next job of GoPinned. It is nil before the first.
+	pinned  chan Job
 	workers sync.WaitGroup
 	// running counts the jobs whose events have not run. Only the loop uses it.
 	running int
@@ -60,14 +62,26 @@ func (p *Pump) Go(job Job) {
 	select {
 	case p.idle <- job:
 	default:
-		p.workers.Go(func() { p.work(job) })
+		p.workers.Go(func() { p.work(job, p.idle) })
 	}
+}
+
+// GoPinned is Go, but all its jobs run on the same goroutine, so they may rely on
+// runtime.LockOSThread. The event of the previous one must have begun.
+func (p *Pump) GoPinned(job Job) {
+	p.running++
+	if p.pinned != nil {
+		p.pinned <- job
+		return
+	}
+	p.pinned = make(chan Job, 1)
+	p.workers.Go(func() { p.work(job, p.pinned) })
 }
 
 // work runs jobs until the loop has ended. Workers are kept because a new
 // goroutine would have to grow its stack again for each call of a store.
-func (p *Pump) work(job Job) {
-	for more := true; more; job, more = <-p.idle {
+func (p *Pump) work(job Job, next <-chan Job) {
+	for more := true; more; job, more = <-next {
 		event := job()
 		p.events <- func() {
 			p.running--
@@ -113,6 +127,9 @@ func (p *Pump) Run(settle func() time.Time, stop func()) {
 		settle()
 	}
 	close(p.idle)
+	if p.pinned != nil {
+		close(p.pinned)
+	}
 	p.workers.Wait()
 }
 

@@ -47,15 +47,16 @@ func (n *Node) catchUp(p *peer, acknowledged uint64) {
 		p.cursor = &cursor
 	}
 	transfer := &catchUpCall{
-		call:     n.newCall(p, acknowledged),
-		stores:   n.env.Stores,
-		term:     n.core.Term(),
-		cursor:   *p.cursor,
-		commit:   max(base, n.log.commit),
-		maxBytes: n.env.Limits.MessageBytes,
+		call:   n.newCall(p, acknowledged),
+		stores: n.env.Stores,
+		term:   n.core.Term(),
+		cursor: *p.cursor,
+		commit: max(base, n.log.commit),
+		limit:  n.callLimit(),
 	}
 	start := n.now
-	n.call(p, &p.bulk, transfer.send, func(response machine.Message, err error) {
+	p.bulk.exclusive = true
+	n.call(p, p.bulk, transfer.send, func(response machine.Message, err error) {
 		if err != nil {
 			n.complain("failed to send old logs or a snapshot to", "peer", p.ID, "address", p.Address, "error", err)
 			// It may have arrived all the same, so search again from the end.
@@ -93,12 +94,12 @@ func (n *Node) moveCursor(p *peer, response machine.Message) {
 
 // catchUpCall is the job of catchUp.
 type catchUpCall struct {
-	call     wire.Call
-	stores   storage.Stores
-	term     core.Term
-	cursor   storage.Cursor
-	commit   uint64
-	maxBytes int
+	call   wire.Call
+	stores storage.Stores
+	term   core.Term
+	cursor storage.Cursor
+	commit uint64
+	limit  storage.CallLimit
 
 	// What send has sent.
 	logs       int
@@ -106,7 +107,7 @@ type catchUpCall struct {
 }
 
 func (c *catchUpCall) send() (machine.Message, error) {
-	prev, logs, err := c.stores.ReadAfter(c.cursor, c.commit, c.maxBytes)
+	prev, logs, err := c.stores.ReadAfter(c.cursor, c.commit, c.limit)
 	if errors.Is(err, raft.ErrLogNotFound) {
 		return c.sendSnapshot()
 	}

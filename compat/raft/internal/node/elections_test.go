@@ -60,6 +60,7 @@ func (s *story) give(id raft.ServerID, term uint64, logs ...raft.Log) {
 func (s *story) start(id raft.ServerID, seed uint64) *actor {
 	config := raft.DefaultConfig()
 	config.LocalID = id
+	config.MaxAppendEntries = 1 // so that large logs travel one at a time
 	a := new(actor)
 	var err error
 	a.node, err = node.Start(node.Env{
@@ -71,6 +72,7 @@ func (s *story) start(id raft.ServerID, seed uint64) *actor {
 		Now:       func() time.Time { return s.now },
 		Rand:      rand.New(rand.NewPCG(seed, uint64(id[0]))),
 		Go:        func(job driver.Job) { a.jobs = append(a.jobs, job) },
+		GoFSM:     func(job driver.Job) { a.jobs = append(a.jobs, job) },
 		Publish:   func(status node.Status) { a.status = status },
 		Observe:   func(any) {},
 	})

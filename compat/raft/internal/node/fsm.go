@@ -38,8 +38,8 @@ type fsmState struct {
 //
 // A backup that the FSM refuses is the newest snapshot of every server. They must
 // start all the same, because only a running cluster takes a valid backup.
-func (n *Node) resumeFSM() error {
-	refusal := n.fsm.applier.Resume(n.env.Config.NoSnapshotRestoreOnStart)
+func (n *Node) resumeFSM(obsolete uint64) error {
+	refusal := n.fsm.applier.Resume(n.env.Config.NoSnapshotRestoreOnStart, obsolete)
 	if refusal == nil {
 		return nil
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"errors"
+	"io"
 
 	metrics "github.com/hashicorp/go-metrics/compat"
 	"github.com/hashicorp/raft"
@@ -43,10 +44,20 @@ func (n *Node) receiveSnapshot(rpc raft.RPC, request wire.Request, m core.Snapsh
 		n.env.Logger.Info("Installed remote snapshot", "index", m.Snapshot.Index)
 		n.deliver(rpc, request)
 	}
-	meta := request.Snapshot
+	stores := n.env.Stores
+	n.disk.Go(func() func() {
+		if err := stores.NoteArriving(m.Snapshot.Index); err != nil {
+			return func() { done(err) }
+		}
+		return func() { n.storeSnapshot(request.Snapshot, rpc.Reader, done) }
+	})
+}
+
+// storeSnapshot stores the bytes of a snapshot that arrives, and then calls adoptSnapshot.
+func (n *Node) storeSnapshot(meta raft.SnapshotMeta, data io.Reader, done func(error)) {
 	stores := n.env.Stores
 	n.env.Go(func() func() {
-		id, err := stores.ReceiveSnapshot(meta, rpc.Reader)
+		id, err := stores.ReceiveSnapshot(meta, data)
 		return func() {
 			if err != nil {
 				done(err)

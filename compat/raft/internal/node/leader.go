@@ -59,6 +59,9 @@ func (n *Node) beginLeadership() {
 		p.contact = n.env.Now()
 		p.failing = false
 		p.cursor = nil
+		p.applied = 0
+		p.abandon(&p.bulk)
+		p.abandon(&p.express)
 	}
 }
 
@@ -115,6 +118,7 @@ func (n *Node) govern() {
 	// refuses those that come after it. So both go last.
 	n.submitBackup()
 	n.submitTransfers()
+	n.yieldIfStuck()
 }
 
 // mustStepDown reports whether the leader's lease has ended, or its store stalls.

@@ -37,8 +37,8 @@ type Env struct {
 
 	Now  func() time.Time
 	Rand *rand.Rand
-	// Go starts a job.
-	Go func(driver.Job)
+	// Go starts a job, and GoFSM one that calls the FSM. The latter all run on one goroutine.
+	Go, GoFSM func(driver.Job)
 	// Publish gets the status before any future or observation that depends on it.
 	Publish func(Status)
 	// Observe gets the data of each observation, each [Leading], and [Retired].
@@ -92,13 +92,17 @@ func Start(env Env) (*Node, error) {
 		disk:       driver.NewLane(env.Go),
 		complaints: map[string]time.Time{},
 	}
-	loaded, err := env.Stores.Load()
+	loaded, err := env.Stores.Read()
 	if err != nil {
 		return nil, err
 	}
-	n.fsm.lane = driver.NewLane(n.fsm.load.Measure(env.Go))
+	n.fsm.lane = driver.NewLane(n.fsm.load.Measure(env.GoFSM))
 	n.fsm.applier = applier.New(env.Config, env.FSM, env.Stores, env.Logger)
-	if err := n.resumeFSM(); err != nil {
+	if err := n.resumeFSM(loaded.Obsolete); err != nil {
+		return nil, err
+	}
+	// This comes last, so that a start which fails changes nothing.
+	if err := env.Stores.DropObsolete(loaded); err != nil {
 		return nil, err
 	}
 	n.recoverCore(loaded)

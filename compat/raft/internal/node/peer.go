@@ -23,14 +23,17 @@ type peer struct {
 	raft.Server
 	id machine.NodeID
 
-	bulk    line
+	// calls counts those in flight, also on lines that were abandoned.
+	calls int
+
+	bulk    *line
 	appends []queuedAppend
 	// cursor is set while the peer gets entries that the core no longer has.
 	cursor *storage.Cursor
 	// snapshotPause has followed the last snapshot, if that has failed.
 	snapshotPause time.Duration
 
-	express line
+	express *line
 	// small has at most one message of each type: the newest.
 	small []machine.Message
 
@@ -38,22 +41,41 @@ type peer struct {
 	contact time.Time
 	// failing says that the last heartbeat has failed.
 	failing bool
+	// applied is the index that its FSM had reached at the last heartbeat, or 0.
+	applied uint64
 	// dropAt is set once the peer is no member. It gets the log until then, or
 	// until it knows of its removal, so that it does not campaign.
 	dropAt time.Time
 }
 
-// line has one call in flight at a time.
+// line has the calls of one kind that are in flight.
 type line struct {
-	busy bool
+	calls int
+	// exclusive says that the call in flight allows no second one.
+	exclusive bool
+	// lastCall is when the latest one has begun.
+	lastCall time.Time
 	// pausedUntil spares a server that is down a call for each message.
 	pausedUntil time.Time
+}
+
+// maxCalls limits the calls to one peer, for a transport that has no timeout.
+const maxCalls = 64
+
+// abandon replaces a line whose calls are obsolete. They may be on a dead connection,
+// and would then hold up the next ones until the transport's timeout.
+func (p *peer) abandon(l **line) {
+	if p.calls < maxCalls {
+		*l = new(line)
+	}
 }
 
 type queuedAppend struct {
 	core.AppendRequest
 	bytes int
 	since time.Time
+	// alone says that it must wait for the calls in flight, since it has overtaken one.
+	alone bool
 }
 
 func (n *Node) peer(id machine.NodeID) *peer {
@@ -79,7 +101,7 @@ func (n *Node) updatePeers(servers []raft.Server) {
 		id := entry.NodeID(server.ID)
 		p := n.peer(id)
 		if p == nil {
-			p = &peer{id: id, contact: now}
+			p = &peer{id: id, contact: now, bulk: new(line), express: new(line)}
 			n.peers = append(n.peers, p)
 		}
 		p.Server = server
@@ -94,14 +116,24 @@ func (n *Node) enqueue(to machine.NodeID, m machine.Message) {
 		return // a former member
 	}
 	if request, ok := m.(core.AppendRequest); ok {
-		p.addAppend(request, n.now, n.env.Limits.MessageBytes)
+		p.addAppend(request, n.now, n.callLimit())
 		return
 	}
 	// The others are calls, which only quiet groups need, and snapshots, which
 	// catchUp sends.
-	if wire.IsSmallRequest(m) {
-		p.addSmall(m)
+	if !wire.IsSmallRequest(m) {
+		return
 	}
+	if _, isElection := m.(core.VoteRequest); isElection {
+		p.small = nil // those of an earlier election or term
+		p.abandon(&p.express)
+	}
+	p.addSmall(m)
+}
+
+// callLimit allows what hashicorp/raft would send in one call, and more logs if they are small.
+func (n *Node) callLimit() storage.CallLimit {
+	return storage.CallLimit{Bytes: n.env.Limits.MessageBytes, Logs: n.env.Config.MaxAppendEntries, MaxBytes: n.env.Limits.InflightBytes}
 }
 
 // addSmall lets a message take the place of an older one of its type. At the end of
@@ -117,7 +149,7 @@ func (p *peer) addSmall(m machine.Message) {
 
 // addAppend joins a request to the previous one if it continues that. The result
 // is a request that the core could have sent, and it shares one sync.
-func (p *peer) addAppend(m core.AppendRequest, now time.Time, maxBytes int) {
+func (p *peer) addAppend(m core.AppendRequest, now time.Time, limit storage.CallLimit) {
 	bytes := 0
 	for _, e := range m.Entries {
 		bytes += entry.Size(e)
@@ -125,7 +157,7 @@ func (p *peer) addAppend(m core.AppendRequest, now time.Time, maxBytes int) {
 	if len(p.appends) > 0 {
 		last := &p.appends[len(p.appends)-1]
 		continues := last.Term == m.Term && last.PrevIndex+uint64(len(last.Entries)) == m.PrevIndex
-		fits := last.bytes+bytes <= maxBytes || last.bytes == 0 || bytes == 0
+		fits := limit.Allows(len(last.Entries)+len(m.Entries), last.bytes+bytes) || last.bytes == 0 || bytes == 0
 		if continues && fits {
 			// The core's slices are clipped, so this overwrites nothing of its log.
 			last.Entries = append(last.Entries, m.Entries...)
@@ -135,8 +167,18 @@ func (p *peer) addAppend(m core.AppendRequest, now time.Time, maxBytes int) {
 		}
 	}
 	if len(p.appends) < maxQueuedAppends {
-		p.appends = append(p.appends, queuedAppend{m, bytes, now})
+		p.appends = append(p.appends, queuedAppend{AppendRequest: m, bytes: bytes, since: now})
 	}
+}
+
+// repeatAlone queues a request again, before those that continue it.
+func (p *peer) repeatAlone(m queuedAppend) {
+	m.alone = true
+	at := slices.IndexFunc(p.appends, func(later queuedAppend) bool { return later.PrevIndex > m.PrevIndex })
+	if at < 0 {
+		at = len(p.appends)
+	}
+	p.appends = slices.Insert(p.appends, at, m)
 }
 
 func (p *peer) forgetMessages() {

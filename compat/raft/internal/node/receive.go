@@ -151,6 +151,11 @@ func (n *Node) abandonRPCs() {
 }
 
 func (n *Node) respond(rpc raft.RPC, m machine.Message, err error) {
+	_, isSmall := rpc.Command.(*raft.RequestVoteRequest)
+	if heartbeat, ok := m.(core.HeartbeatResponse); ok && isSmall {
+		wire.RespondToHeartbeat(rpc, heartbeat, n.reachedByFSM())
+		return
+	}
 	if rpc.Reader == nil {
 		wire.Respond(rpc, m, err)
 		return

@@ -19,11 +19,19 @@ import (
 // repair. Each of them moves the repair one step on.
 const repairInterval = 10 * time.Millisecond
 
+// A follower gets a second call with entries while the first is in flight, as with the
+// default of hashicorp/raft. Together with a heartbeat, that fits the usual pool of three
+// connections. The gap lets entries share a call where responses come quickly.
+const (
+	maxAppendCalls = 2
+	appendCallGap  = time.Millisecond
+)
+
 // sendCalls starts a call on each free line that has something to send.
 func (n *Node) sendCalls() {
 	n.peers = slices.DeleteFunc(n.peers, func(p *peer) bool { return !p.dropAt.IsZero() && n.due(p.dropAt) })
 	for _, p := range n.peers {
-		if len(p.small) > 0 && n.isFree(&p.express) {
+		if len(p.small) > 0 && n.isFree(p.express) {
 			n.sendSmall(p)
 		}
 	}
@@ -40,7 +48,9 @@ func (n *Node) sendCalls() {
 			p.appends = slices.DeleteFunc(p.appends, func(m queuedAppend) bool { return len(m.Entries) == 0 })
 		}
 		switch {
-		case !n.isFree(&p.bulk):
+		case n.mayPipeline(p, f):
+			n.sendAppend(p, f.Match)
+		case !n.isFree(p.bulk):
 		case len(p.appends) > 0:
 			if !n.waitsForEntries(p, f) {
 				n.sendAppend(p, f.Match)
@@ -51,7 +61,18 @@ func (n *Node) sendCalls() {
 	}
 }
 
-func (n *Node) isFree(l *line) bool { return !l.busy && n.due(l.pausedUntil) }
+func (n *Node) isFree(l *line) bool { return l.calls == 0 && n.due(l.pausedUntil) }
+
+// mayPipeline reports whether a follower's next entries need not wait for the call in flight.
+func (n *Node) mayPipeline(p *peer, f progress.Follower) bool {
+	l := p.bulk
+	hasRoom := l.calls > 0 && l.calls < maxAppendCalls && !l.exclusive
+	if !hasRoom || f.State != progress.Replicate || len(p.appends) == 0 {
+		return false
+	}
+	next := p.appends[0]
+	return len(next.Entries) > 0 && !next.alone && n.due(l.pausedUntil) && n.due(l.lastCall.Add(appendCallGap))
+}
 
 func (n *Node) newCall(p *peer, acknowledged uint64) wire.Call {
 	return wire.Call{
@@ -70,13 +91,17 @@ func (n *Node) newCall(p *peer, acknowledged uint64) wire.Call {
 }
 
 // call makes a call on a line. It gives the response to the core, and then calls
-// done, unless the core has been dropped.
+// done, unless the core has been dropped or the line abandoned.
 func (n *Node) call(p *peer, l *line, send func() (machine.Message, error), done func(machine.Message, error)) {
-	l.busy = true
+	p.calls++
+	l.calls++
+	l.lastCall = n.now
 	n.env.Go(func() func() {
 		response, err := send()
 		return func() {
-			l.busy = false
+			p.calls--
+			l.calls--
+			l.exclusive = false
 			if err != nil {
 				l.pausedUntil = n.env.Now().Add(n.heartbeatInterval())
 			}
@@ -86,7 +111,9 @@ func (n *Node) call(p *peer, l *line, send func() (machine.Message, error), done
 			if response != nil {
 				n.deliverResponse(p, response)
 			}
-			done(response, err)
+			if l == p.bulk || l == p.express {
+				done(response, err)
+			}
 		}
 	})
 }
@@ -107,12 +134,17 @@ func (n *Node) sendSmall(p *peer) {
 	p.small = slices.Delete(p.small, 0, 1)
 	call := n.newCall(p, 0)
 	start := n.now
-	send := func() (machine.Message, error) { return call.Send(m) }
-	n.call(p, &p.express, send, func(_ machine.Message, err error) {
+	var applied uint64
+	send := func() (response machine.Message, err error) {
+		response, applied, err = call.Send(m)
+		return response, err
+	}
+	n.call(p, p.express, send, func(_ machine.Message, err error) {
 		if vote, ok := m.(core.VoteRequest); ok {
 			measureVoteRequest(vote, start)
 		}
 		if _, ok := m.(core.Heartbeat); ok {
+			p.applied = applied
 			n.heartbeatReturned(p, start, err)
 		} else if err != nil {
 			n.complain("failed to make an RPC", "peer", p.ID, "address", p.Address, "message", m, "error", err)
@@ -165,11 +197,24 @@ func (n *Node) sendAppend(p *peer, acknowledged uint64) {
 	p.appends = slices.Delete(p.appends, 0, 1)
 	call := n.newCall(p, acknowledged)
 	start := n.now
+	// Calls take different connections, so the second may arrive first. Its rejection would
+	// make the core probe, and send everything again.
+	mayOvertake := p.bulk.calls > 0
+	hasOvertaken := false
 	send := func() (machine.Message, error) {
 		prev := entry.Position{Index: m.PrevIndex, Term: uint64(m.PrevTerm)}
-		return call.SendLogs(m.Term, prev, entry.ToLogs(m.PrevIndex, m.Entries), m.Commit)
+		response, err := call.SendLogs(m.Term, prev, entry.ToLogs(m.PrevIndex, m.Entries), m.Commit)
+		if r, ok := response.(core.AppendResponse); ok && mayOvertake && r.Rejected && r.Term == m.Term {
+			hasOvertaken = true
+			return nil, nil
+		}
+		return response, err
 	}
-	n.call(p, &p.bulk, send, func(response machine.Message, err error) {
+	n.call(p, p.bulk, send, func(response machine.Message, err error) {
+		if hasOvertaken {
+			p.repeatAlone(m)
+			return
+		}
 		if err != nil {
 			n.complain("failed to appendEntries to", "peer", p.ID, "address", p.Address, "error", err)
 			// The later requests would be rejected. The next heartbeat finds the loss.

@@ -19,6 +19,8 @@ const rpcTimeout = 2 * time.Second
 type transport struct {
 	raft.Transport
 	p *process
+	// appending counts the calls of AppendEntries in flight.
+	appending map[raft.ServerAddress]int
 }
 
 func (t *transport) LocalAddr() raft.ServerAddress                           { return t.p.Address }
@@ -34,7 +36,16 @@ func (t *transport) AppendEntries(_ raft.ServerID, to raft.ServerAddress, reques
 	if held, _ := t.p.node.HeldBytes(); len(request.Entries) > 0 && isBeyondMemory(t.p.disk, request.Entries[0].Index, held) {
 		t.p.w.reach("logs are sent from the store")
 	}
-	return t.p.do("Transport.AppendEntries", func() error { return exchange(t.p, to, request, nil, response) })
+	if t.appending[to]++; t.appending[to] > 1 {
+		t.p.w.reach("calls with logs overlap")
+	}
+	defer func() { t.appending[to]-- }()
+	return t.p.do("Transport.AppendEntries", func() error {
+		if slowness := t.p.w.perLog * time.Duration(len(request.Entries)); slowness > 0 {
+			t.p.w.sleep(slowness)
+		}
+		return exchange(t.p, to, request, nil, response)
+	})
 }
 
 // isBeyondMemory reports whether the logs from an index on exceed what a core holds.
@@ -90,7 +101,7 @@ func (w *world) transmit(l link, arrive func()) {
 	if w.cut[l] || w.chance(w.loss) {
 		return
 	}
-	latency := w.upTo(2 * time.Millisecond)
+	latency := w.distance + w.upTo(2*time.Millisecond)
 	if w.chance(w.delay) {
 		latency = w.upTo(pick(&w.scheduler, 100*time.Millisecond, 4*time.Second))
 	}

@@ -69,7 +69,7 @@ func (s *server) start() {
 	p := &process{server: s, disk: s.disk}
 	s.process = p
 	p.fsm = newFSM(p)
-	transport := &transport{p: p}
+	transport := &transport{p: p, appending: map[raft.ServerAddress]int{}}
 	env := node.Env{
 		Config:    w.config(s.ID),
 		FSM:       p.fsm.withInterfaces(),
@@ -80,6 +80,7 @@ func (s *server) start() {
 		Now:       w.clock,
 		Rand:      rand.New(rand.NewPCG(w.rand.Uint64(), 0)),
 		Go:        p.startJob,
+		GoFSM:     p.startJob,
 		Publish:   p.published,
 		Observe:   p.observe,
 	}

@@ -27,7 +27,7 @@ var features = []string{
 	"the seal of a backup", "an FSM refuses a backup", "a command is refused",
 	"a voter is wiped", "one of two voters is wiped", "a wiped voter is bootstrapped", "a removed server is wiped", "a repair ends",
 	"conflicting logs are deleted", "a checkpoint is stored", "logs are sent from the store", "a snapshot is sent", "an FSM's snapshot is persisted",
-	"a call fails", "a crash at a write", "a message is duplicated",
+	"a call fails", "a crash at a write", "a message is duplicated", "calls with logs overlap",
 }
 
 func TestRandomRuns(t *testing.T) {
@@ -112,6 +112,8 @@ func randomStory(w *world) {
 
 func randomRates(s *scheduler) rates {
 	return rates{
+		distance:      pick(s, 0, 0, 5*time.Millisecond, 20*time.Millisecond),
+		perLog:        pick(s, 0, 0, 3*time.Millisecond),
 		loss:          pick(s, 0, 0, 0.005, 0.05),
 		delay:         pick(s, 0, 0.01, 0.05),
 		duplicate:     pick(s, 0, 0.02, 0.2),

@@ -39,6 +39,8 @@ type setup struct {
 type rates struct {
 	// These are for each message.
 	loss, delay, duplicate float64
+	// distance is added to the time of each message, and perLog for each log in it.
+	distance, perLog time.Duration
 	// These are for each boundary of a call.
 	failure, stall float64
 	// snapshotsFail makes each FSM.Snapshot fail.

@@ -16,10 +16,18 @@ type Cursor struct{ Index, MaxTerm uint64 }
 // At returns the cursor for exactly that index.
 func At(index uint64) Cursor { return Cursor{Index: index, MaxTerm: math.MaxUint64} }
 
+// CallLimit limits the logs of one call: up to Bytes, or else up to Logs within MaxBytes.
+type CallLimit struct{ Bytes, Logs, MaxBytes int }
+
+// Allows reports whether a call may have this many logs and bytes.
+func (l CallLimit) Allows(logs, bytes int) bool {
+	return bytes <= l.Bytes || logs <= l.Logs && bytes <= l.MaxBytes
+}
+
 // ReadAfter returns the position that a cursor names, and the logs after it up
-// to the committed index upTo. It stops before maxBytes, except for the first
+// to the committed index upTo. It stops at the limit, except for the first
 // log. If the store no longer has them, the error matches raft.ErrLogNotFound.
-func (s Stores) ReadAfter(cursor Cursor, upTo uint64, maxBytes int) (entry.Position, []*raft.Log, error) {
+func (s Stores) ReadAfter(cursor Cursor, upTo uint64, limit CallLimit) (entry.Position, []*raft.Log, error) {
 	prev, err := s.find(cursor)
 	if err != nil {
 		return prev, nil, err
@@ -33,7 +41,7 @@ func (s Stores) ReadAfter(cursor Cursor, upTo uint64, maxBytes int) (entry.Posit
 		}
 		const overhead = 64
 		size += overhead + len(log.Data) + len(log.Extensions)
-		if size > maxBytes && len(logs) > 0 {
+		if len(logs) > 0 && !limit.Allows(len(logs)+1, size) {
 			break
 		}
 		logs = append(logs, log)

@@ -19,23 +19,43 @@ type Loaded struct {
 	Snapshot entry.Position
 	// Voted says that the server has voted in some term.
 	Voted bool
+	// Obsolete is the index up to which the snapshot has replaced the logs, or 0.
+	Obsolete uint64
 }
 
-// Load reads stores that either library has written, also after a crash. It
-// deletes logs only if a snapshot has replaced them.
+// Load is Read, and then DropObsolete.
 func (s Stores) Load() (Loaded, error) {
+	loaded, err := s.Read()
+	if err != nil {
+		return Loaded{}, err
+	}
+	return loaded, s.DropObsolete(loaded)
+}
+
+// DropObsolete deletes the logs that a snapshot has replaced. It must precede the first write.
+func (s Stores) DropObsolete(loaded Loaded) error {
+	if loaded.Obsolete == 0 {
+		return nil
+	}
+	first, _, err := s.bounds()
+	if err != nil {
+		return err
+	}
+	return s.deleteLogs(first, loaded.Obsolete)
+}
+
+// Read reads stores that either library has written, also after a crash. It changes nothing.
+func (s Stores) Read() (Loaded, error) {
 	newest, err := s.NewestSnapshot()
 	if err != nil {
 		return Loaded{}, err
 	}
 	snapshot := entry.Position{Index: newest.Index, Term: newest.Term}
-	if err := s.dropReplacedLogs(snapshot); err != nil {
+	obsolete, err := s.obsoleteLogs(snapshot)
+	if err != nil {
 		return Loaded{}, err
 	}
-	if err := s.dropLogsBeforeGap(snapshot); err != nil {
-		return Loaded{}, err
-	}
-	base, entries, err := s.readLog(newest)
+	base, entries, err := s.readLog(newest, obsolete)
 	if err != nil {
 		return Loaded{}, err
 	}
@@ -69,7 +89,7 @@ func (s Stores) Load() (Loaded, error) {
 		// Otherwise a server that restarts often would never store a checkpoint.
 		writer.sinceCheckpoint += entry.Size(e)
 	}
-	return Loaded{Storage: storage, Writer: writer, Snapshot: snapshot, Voted: stable.voteTerm > 0}, nil
+	return Loaded{Storage: storage, Writer: writer, Snapshot: snapshot, Voted: stable.voteTerm > 0, Obsolete: obsolete}, nil
 }
 
 // stableState is the content of the stable store.
@@ -100,7 +120,7 @@ func (s stableState) hardState(lastTerm uint64) core.HardState {
 
 // readLog returns the entries that the core must hold, and the snapshot that it
 // takes to be before them. That is the checkpoint, if it is after the snapshot.
-func (s Stores) readLog(snapshot raft.SnapshotMeta) (core.SnapshotMeta, []core.Entry, error) {
+func (s Stores) readLog(snapshot raft.SnapshotMeta, obsolete uint64) (core.SnapshotMeta, []core.Entry, error) {
 	base, err := entry.Snapshot(snapshot)
 	if err != nil {
 		return base, nil, err
@@ -109,7 +129,10 @@ func (s Stores) readLog(snapshot raft.SnapshotMeta) (core.SnapshotMeta, []core.E
 	if err != nil {
 		return base, nil, err
 	}
-	if last > 0 && first > snapshot.Index+1 {
+	if last <= max(snapshot.Index, obsolete) {
+		return base, nil, nil
+	}
+	if first > snapshot.Index+1 {
 		return base, nil, fmt.Errorf("the log begins at index %d, but the newest snapshot ends at %d: "+
 			"check that the snapshot store is this server's, and is readable; "+
 			"if the snapshots are lost and a majority of the voters has its data, empty all stores of this server",
@@ -125,6 +148,10 @@ func (s Stores) readLog(snapshot raft.SnapshotMeta) (core.SnapshotMeta, []core.E
 		log, err := s.Log(index)
 		if err != nil {
 			return base, nil, err
+		}
+		if index == snapshot.Index+1 && log.Term < snapshot.Term {
+			at := entry.Position{Index: snapshot.Index, Term: snapshot.Term}
+			return base, nil, errUnrelatedLogs(at, fmt.Sprintf("the next log has term %d", log.Term))
 		}
 		e, err := entry.FromLog(log)
 		if err != nil {

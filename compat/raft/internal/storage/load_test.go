@@ -1,6 +1,7 @@
 package storage_test
 
 import (
+	"encoding/binary"
 	"errors"
 	"io"
 	"strings"
@@ -28,19 +29,23 @@ func storeLogs(t *testing.T, store *crashingStore, first uint64, terms ...uint64
 func TestLogsThatASnapshotHasReplacedAreDropped(t *testing.T) {
 	for name, c := range map[string]struct {
 		old, later []uint64
+		arrived    bool
 		wantFirst  uint64
 		wantTerms  []core.Term
 	}{
-		"before a gap":               {old: []uint64{1, 1, 1}, later: []uint64{3}, wantFirst: 7, wantTerms: []core.Term{3}},
-		"ending before the snapshot": {old: []uint64{1, 1, 1}},
-		"contradicting the snapshot": {old: []uint64{1, 1, 1, 1, 1, 1, 1}},
-		"of a lower term after it":   {later: []uint64{1}},
-		"but none that continue it":  {old: []uint64{1, 1, 1, 1, 1, 2, 3}, wantFirst: 1, wantTerms: []core.Term{3}},
+		"before a gap":                      {old: []uint64{1, 1, 1}, later: []uint64{3}, wantFirst: 7, wantTerms: []core.Term{3}},
+		"ending before the snapshot":        {old: []uint64{1, 1, 1}},
+		"contradicting its last log":        {old: []uint64{1, 1, 1, 1, 1, 1}},
+		"contradicting a leader's snapshot": {old: []uint64{1, 1, 1, 1, 1, 1, 1}, arrived: true},
+		"but none that continue it":         {old: []uint64{1, 1, 1, 1, 1, 2, 3}, wantFirst: 1, wantTerms: []core.Term{3}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, store := newStores()
 			storeLogs(t, store, 1, c.old...)
 			storeLogs(t, store, 7, c.later...)
+			if c.arrived {
+				require.NoError(t, s.NoteArriving(6))
+			}
 			saveSnapshot(t, s, 6, 2)
 			got := stateOf(load(t, s).Storage)
 			require.Equal(t, entry.Position{Index: 6, Term: 2}, got.Base)
@@ -50,6 +55,30 @@ func TestLogsThatASnapshotHasReplacedAreDropped(t *testing.T) {
 			require.Equal(t, c.wantFirst, first)
 		})
 	}
+}
+
+// ownErrors is a log store that does not use raft.ErrLogNotFound.
+type ownErrors struct{ raft.LogStore }
+
+func (s ownErrors) GetLog(index uint64, log *raft.Log) error {
+	if s.LogStore.GetLog(index, log) != nil {
+		return errors.New("out of range")
+	}
+	return nil
+}
+
+func TestAStoreMayHaveItsOwnErrorForAMissingLog(t *testing.T) {
+	s, store := newStores()
+	s.Logs = ownErrors{store}
+	storeLogs(t, store, 3, 1)
+	storeLogs(t, store, 7, 2)
+	saveSnapshot(t, s, 6, 2)
+	trimmed := append(binary.BigEndian.AppendUint64(nil, 2), binary.BigEndian.AppendUint64(nil, 1)...)
+	require.NoError(t, store.Set([]byte("TenetCheckpoint"), trimmed))
+
+	require.Equal(t, []core.Term{2}, stateOf(load(t, s).Storage).Terms)
+	_, _, err := s.ReadAfter(storage.At(0), 7, storage.CallLimit{})
+	require.ErrorIs(t, err, raft.ErrLogNotFound, "so that a follower gets the snapshot")
 }
 
 func hashicorpConfig(version raft.ProtocolVersion) *raft.Config {
@@ -166,7 +195,15 @@ func TestBadStoresGetAClearError(t *testing.T) {
 			storeLogs(t, store, 3, 1)
 		},
 		"lower than the one before it": func(_ *storage.Stores, store *crashingStore) { storeLogs(t, store, 1, 2, 1) },
-		"a term is 0":                  func(_ *storage.Stores, store *crashingStore) { storeLogs(t, store, 1, 0) },
+		"the next log has term 1. Nothing was changed": func(s *storage.Stores, store *crashingStore) {
+			storeLogs(t, store, 7, 1)
+			saveSnapshot(t, *s, 6, 2)
+		},
+		"the log at its index has term 1. Nothing was changed": func(s *storage.Stores, store *crashingStore) {
+			storeLogs(t, store, 6, 1, 1)
+			saveSnapshot(t, *s, 6, 2)
+		},
+		"a term is 0": func(_ *storage.Stores, store *crashingStore) { storeLogs(t, store, 1, 0) },
 		"index 1 has the unknown type 99": func(_ *storage.Stores, store *crashingStore) {
 			require.NoError(t, store.StoreLog(&raft.Log{Index: 1, Term: 1, Type: 99}))
 		},
@@ -174,6 +211,7 @@ func TestBadStoresGetAClearError(t *testing.T) {
 			require.NoError(t, store.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: []byte("\xc1")}))
 		},
 		"read TenetCheckpoint": func(_ *storage.Stores, store *crashingStore) {
+			storeLogs(t, store, 1, 1)
 			require.NoError(t, store.Set([]byte("TenetCheckpoint"), []byte("short")))
 		},
 		"read CurrentTerm":            func(s *storage.Stores, store *crashingStore) { s.Stable = unreadableStable{store} },

@@ -5,8 +5,7 @@
 // can be several calls. Each function says why a crash between its calls is
 // safe. Each single call must be atomic and durable.
 //
-// Load, Write, Trim, Bootstrap and BeginRepair change the log or the stable
-// store, and must not run at the same time.
+// The calls that change the log or the stable store must not run at the same time.
 package storage
 
 import (
@@ -39,6 +38,8 @@ const (
 	checkpointKey = "TenetCheckpoint"
 	// refusedKey has the index of the last snapshot that a running FSM has refused.
 	refusedKey = "TenetRefusedSnapshot"
+	// arrivingKey has the highest index of a snapshot that a leader has begun to send.
+	arrivingKey = "TenetArrivingSnapshot"
 )
 
 // isMissing reports whether a stable store lacks a key. The interface has no
@@ -95,10 +96,15 @@ func (s Stores) setCheckpoint(at entry.Position) error {
 // Log reads a log. If there is none, the error matches raft.ErrLogNotFound.
 func (s Stores) Log(index uint64) (*raft.Log, error) {
 	log := new(raft.Log)
-	if err := s.Logs.GetLog(index, log); err != nil {
-		return nil, fmt.Errorf("read the log at index %d: %w", index, err)
+	err := s.Logs.GetLog(index, log)
+	if err == nil {
+		return log, nil
 	}
-	return log, nil
+	// The interface names no error for a missing log, and some stores have their own.
+	if first, last, boundsErr := s.bounds(); boundsErr == nil && (index < first || index > last) {
+		err = raft.ErrLogNotFound
+	}
+	return nil, fmt.Errorf("read the log at index %d: %w", index, err)
 }
 
 // termAt returns the term of the log at an index, or 0 if there is none.
@@ -155,6 +161,16 @@ func (s Stores) Bootstrap(c raft.Configuration) error {
 // BeginRepair marks the server as one that may have lost votes or entries. The
 // nonce must be random, and not 0.
 func (s Stores) BeginRepair(nonce uint64) error { return s.setNumber(repairKey, nonce) }
+
+// NoteArriving must precede the storing of a leader's snapshot. After a crash, it shows that
+// the snapshot replaces logs which contradict it.
+func (s Stores) NoteArriving(index uint64) error {
+	noted, err := s.getNumber(arrivingKey)
+	if err != nil || index <= noted {
+		return err
+	}
+	return s.setNumber(arrivingKey, index)
+}
 
 // NoteRefused notes that the FSM has refused the snapshot at an index.
 func (s Stores) NoteRefused(index uint64) error { return s.setNumber(refusedKey, index) }

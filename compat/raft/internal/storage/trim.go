@@ -1,6 +1,10 @@
 package storage
 
-import "github.com/tenet-go/tenet/compat/raft/internal/entry"
+import (
+	"fmt"
+
+	"github.com/tenet-go/tenet/compat/raft/internal/entry"
+)
 
 // Trim deletes the logs that a stored snapshot covers, but keeps the given
 // number of the newest logs. The snapshot must be one of this server's log.
@@ -16,56 +20,68 @@ func (s Stores) Trim(snapshot, trailing uint64) error {
 	return s.deleteLogs(first, upTo)
 }
 
-// dropReplacedLogs deletes the whole log unless it continues a stored snapshot.
-//
-// A snapshot is stored before the core installs it. Load repeats this step, so
-// a crash in between has the same result as the whole record. A snapshot is
-// committed, and so no entry after one that contradicts it ever will be.
+// dropReplacedLogs deletes the whole log unless it continues a snapshot that the core has
+// installed. That is committed, and so no entry after one that contradicts it ever will be.
 func (s Stores) dropReplacedLogs(snapshot entry.Position) error {
 	first, last, err := s.bounds()
-	if err != nil || last == 0 || snapshot.Index == 0 {
+	if err != nil || last == 0 || first > snapshot.Index {
 		return err
 	}
-	if last < snapshot.Index {
-		return s.deleteLogs(first, last)
-	}
-	contradicts, err := s.contradicts(snapshot)
-	if err != nil || !contradicts {
+	term, err := s.termAt(snapshot.Index)
+	if err != nil || term == snapshot.Term {
 		return err
 	}
 	return s.deleteLogs(first, last)
 }
 
-// contradicts reports whether a stored term shows that the log is not the one of
-// which the snapshot was taken.
-func (s Stores) contradicts(snapshot entry.Position) (bool, error) {
-	term, err := s.termAt(snapshot.Index)
+// obsoleteLogs returns the index up to which the newest snapshot has replaced the log, or 0.
+// Logs beyond the snapshot count only if NoteArriving shows that a leader has sent it.
+func (s Stores) obsoleteLogs(snapshot entry.Position) (uint64, error) {
+	first, last, err := s.bounds()
+	if err != nil || last == 0 || first > snapshot.Index {
+		return 0, err
+	}
+	if last < snapshot.Index {
+		return last, nil
+	}
+	arrived, err := s.getNumber(arrivingKey)
 	if err != nil {
-		return false, err
+		return 0, err
 	}
-	if term != 0 {
-		return term != snapshot.Term, nil
+	hasArrived := snapshot.Index <= arrived
+
+	term, err := s.termAt(snapshot.Index)
+	switch {
+	case err != nil && hasArrived:
+		return 0, err // only that log can tell whether a crash has interrupted the installation
+	case term == 0 || term == snapshot.Term:
+		return s.lastGap(first, snapshot.Index), nil
+	case hasArrived || last == snapshot.Index:
+		return last, nil
+	default:
+		return 0, errUnrelatedLogs(snapshot, fmt.Sprintf("the log at its index has term %d", term))
 	}
-	next, err := s.termAt(snapshot.Index + 1)
-	return next != 0 && next < snapshot.Term, err
 }
 
-// dropLogsBeforeGap deletes the logs that hashicorp/raft keeps when it installs
-// a snapshot. They may never have been committed, so no follower may get them.
-// The gap after them shows where they end, and a snapshot covers their indexes.
-func (s Stores) dropLogsBeforeGap(snapshot entry.Position) error {
-	first, last, err := s.bounds()
-	if err != nil || last == 0 {
-		return err
-	}
-	for index := snapshot.Index; index > first; index-- {
-		term, err := s.termAt(index)
-		if err != nil {
-			return err
-		}
-		if term == 0 {
-			return s.deleteLogs(first, index)
+// lastGap returns the highest index from first to upTo that has no readable log, or 0.
+//
+// hashicorp/raft keeps its old logs when it installs a snapshot. They may never have been
+// committed, so no follower may get them, and the gap after them shows where they end. A
+// store may have its own error for a gap. Any error may count, since the snapshot covers upTo.
+func (s Stores) lastGap(first, upTo uint64) uint64 {
+	for index := upTo; index > first; index-- {
+		if _, err := s.Log(index); err != nil {
+			return index
 		}
 	}
-	return nil
+	return 0
+}
+
+// errUnrelatedLogs is for logs after a snapshot that no run of Raft leaves. hashicorp/raft
+// applies them all the same, so they may be acknowledged.
+func errUnrelatedLogs(snapshot entry.Position, why string) error {
+	return fmt.Errorf("the logs do not continue the snapshot at index %d of term %d, as after a log file was deleted: %s. "+
+		"Nothing was changed: start the earlier program, transfer leadership until the term is above %d, "+
+		"apply a command, and take a snapshot on each server",
+		snapshot.Index, snapshot.Term, why, snapshot.Term)
 }

@@ -119,6 +119,7 @@ func drawRecord(t *rapid.T, s storage.Stores, before state) (record machine.Reco
 	default:
 		index := rapid.Uint64Range(before.Base.Index+1, before.last()+2).Draw(t, "index")
 		term := rapid.Uint64Range(max(before.Base.Term, 1), uint64(before.Term)).Draw(t, "term")
+		require.NoError(t, s.NoteArriving(index))
 		saveSnapshot(t, s, index, term)
 		return core.Install{Snapshot: core.SnapshotMeta{Index: index, Term: core.Term(term)}}, between
 	}
@@ -212,17 +213,17 @@ func TestAFollowerGetsTheLogsThatTrimHasLeft(t *testing.T) {
 	require.NoError(t, load(t, s).Writer.Write([]machine.Record{appendAfter(0, 1, 1, 2, 2, 3, 3)}))
 	saveSnapshot(t, s, 4, 2)
 	require.NoError(t, s.Trim(4, 5))
-	_, _, err := s.ReadAfter(storage.At(0), 6, 1000)
+	_, _, err := s.ReadAfter(storage.At(0), 6, storage.CallLimit{Bytes: 1000})
 	require.ErrorIs(t, err, raft.ErrLogNotFound)
 
-	prev, logs, err := s.ReadAfter(storage.Cursor{Index: 5, MaxTerm: 1}, 5, 1000)
+	prev, logs, err := s.ReadAfter(storage.Cursor{Index: 5, MaxTerm: 1}, 5, storage.CallLimit{Bytes: 1000})
 	require.NoError(t, err)
 	require.Equal(t, entry.Position{Index: 2, Term: 1}, prev)
 	require.Len(t, logs, 3)
 
 	// Trim stops at the snapshot, which then gives the term.
 	require.NoError(t, s.Trim(4, 0))
-	prev, logs, err = s.ReadAfter(storage.At(4), 6, 1)
+	prev, logs, err = s.ReadAfter(storage.At(4), 6, storage.CallLimit{Bytes: 1})
 	require.NoError(t, err)
 	require.Equal(t, entry.Position{Index: 4, Term: 2}, prev)
 	require.Len(t, logs, 1, "the first log may exceed the limit")

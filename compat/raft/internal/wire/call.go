@@ -3,6 +3,7 @@ package wire
 //lint:file-ignore SA1019 The fields Leader and Candidate are free for an envelope because they are deprecated.
 
 import (
+	"encoding/binary"
 	"io"
 
 	"github.com/hashicorp/raft"
@@ -25,12 +26,18 @@ func (c Call) header() raft.RPCHeader {
 	return raft.RPCHeader{ProtocolVersion: version, ID: []byte(c.From), Addr: c.Transport.EncodePeer(c.From, c.Own)}
 }
 
-// Send sends a message for which [IsSmallRequest] is true.
-func (c Call) Send(m machine.Message) (machine.Message, error) {
+// Send sends a message for which [IsSmallRequest] is true. applied is that of
+// [RespondToHeartbeat], or 0.
+func (c Call) Send(m machine.Message) (_ machine.Message, applied uint64, _ error) {
 	request := &raft.RequestVoteRequest{RPCHeader: c.header(), Candidate: c.encode(m)}
 	var response raft.RequestVoteResponse
 	err := c.Transport.RequestVote(c.To, c.Target, request, &response)
-	return decodeResponse(response.RPCHeader, err)
+	answer, err := decodeResponse(response.RPCHeader, err)
+	if err != nil {
+		return nil, 0, err
+	}
+	applied, _ = binary.Uvarint(response.ID) // 0 if there is none
+	return answer, applied, nil
 }
 
 // SendLogs sends the logs that follow prev.

@@ -3,6 +3,7 @@ package wire
 //lint:file-ignore SA1019 The fields Leader and Candidate are free for an envelope because they are deprecated.
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -121,6 +122,13 @@ func decodeSmall(command *raft.RequestVoteRequest) (Request, error) {
 		return Request{}, fmt.Errorf("it has a message of type %T", m)
 	}
 	return Request{Envelope: envelope, Message: m}, nil
+}
+
+// RespondToHeartbeat also tells the leader the index that this server's FSM has reached.
+func RespondToHeartbeat(rpc raft.RPC, m core.HeartbeatResponse, applied uint64) {
+	header := encodeResponse(m)
+	header.ID = binary.AppendUvarint(nil, applied)
+	rpc.Respond(&raft.RequestVoteResponse{RPCHeader: header}, nil)
 }
 
 // Respond responds to an RPC with a message, which may be nil, or with an error.

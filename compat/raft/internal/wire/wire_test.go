@@ -98,7 +98,7 @@ func TestRequestsAndResponsesArriveUnchanged(t *testing.T) {
 		}
 
 		small := rapid.SampledFrom(smallRequests).Draw(t, "request")
-		require.Equal(t, small, arrived(call.Send(small)).Message)
+		require.Equal(t, small, arrived(send(call, small)).Message)
 
 		prev := rapid.SampledFrom([]entry.Position{{}, {Index: 9, Term: 2}}).Draw(t, "prev")
 		m := core.AppendRequest{Term: 3, PrevIndex: prev.Index, PrevTerm: core.Term(prev.Term), Commit: 5, Entries: []core.Entry{}}
@@ -121,7 +121,7 @@ func sent[Request any](t testing.TB, send func(wire.Call) (machine.Message, erro
 }
 
 func smallRPC(t testing.TB, m machine.Message) *raft.RequestVoteRequest {
-	return sent[raft.RequestVoteRequest](t, func(c wire.Call) (machine.Message, error) { return c.Send(m) })
+	return sent[raft.RequestVoteRequest](t, func(c wire.Call) (machine.Message, error) { return send(c, m) })
 }
 
 func logsRPC(t testing.TB, logs ...*raft.Log) *raft.AppendEntriesRequest {
@@ -158,15 +158,15 @@ func TestBadResponsesGetAClearError(t *testing.T) {
 	heartbeat := core.Heartbeat{Term: 1}
 	// A transport keeps only the text.
 	call, _ := newCall(nil, errors.New(raft.ErrUnsupportedProtocol.Error()))
-	_, err := call.Send(heartbeat)
+	_, err := send(call, heartbeat)
 	require.ErrorIs(t, err, wire.ErrMixedCluster)
 
 	call, _ = newCall(nil, io.ErrClosedPipe)
-	_, err = call.Send(heartbeat)
+	_, err = send(call, heartbeat)
 	require.ErrorIs(t, err, io.ErrClosedPipe)
 
 	call, _ = newCall(heartbeat, nil)
-	_, err = call.Send(heartbeat)
+	_, err = send(call, heartbeat)
 	require.ErrorContains(t, err, "message of type")
 
 	_, err = responseWith(nil)
@@ -177,7 +177,7 @@ func TestBadResponsesGetAClearError(t *testing.T) {
 func responseWith(b []byte) (machine.Message, error) {
 	call, l := newCall(nil, nil)
 	l.respond = func(rpc raft.RPC) { rpc.Respond(&raft.RequestVoteResponse{RPCHeader: raft.RPCHeader{Addr: b}}, nil) }
-	return call.Send(core.Heartbeat{Term: 1})
+	return send(call, core.Heartbeat{Term: 1})
 }
 
 func requireBoundedMemory(t *testing.T, inputBytes int, decode func()) {
@@ -232,4 +232,9 @@ func FuzzResponse(f *testing.F) {
 			require.True(t, m == nil || err == nil && wire.IsResponse(m))
 		})
 	})
+}
+
+func send(call wire.Call, m machine.Message) (machine.Message, error) {
+	response, _, err := call.Send(m)
+	return response, err
 }

@@ -1,0 +1,146 @@
+package raft_test
+
+import (
+	"bytes"
+	"io"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/compat/raft"
+)
+
+// olderFSM stands for a build that cannot read the snapshots of the others.
+type olderFSM struct{ *fsm }
+
+func (olderFSM) Restore(io.ReadCloser) error { return errInjected }
+
+func TestAServerThatCannotApplyDoesNotStayTheLeader(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, followers := c.found(3)
+		older := followers[0]
+		c.stop(older)
+		c.write(leader, "a", "b", "c", "d")
+		c.must(leader.Snapshot())
+		c.startWith(older, olderFSM{new(fsm)})
+		c.settle()
+
+		c.must(leader.LeadershipTransferToServer(older.ID, older.Address))
+		pass(electionTimeout)
+		require.True(c, c.logged(older, "so this server transfers leadership"))
+		c.write(c.leaders()[0], "e")
+		c.requireState(without(c.servers, older), "a b c d e")
+	})
+}
+
+// tracedFSM records the goroutine of each call.
+type tracedFSM struct {
+	fsm
+	goroutines journal[string]
+}
+
+func (f *tracedFSM) trace() {
+	stack := make([]byte, 40)
+	runtime.Stack(stack, false)
+	f.goroutines.add(string(bytes.Fields(stack)[1]))
+}
+
+func (f *tracedFSM) Apply(log *raft.Log) any {
+	f.trace()
+	return f.fsm.Apply(log)
+}
+
+func (f *tracedFSM) Snapshot() (raft.FSMSnapshot, error) {
+	f.trace()
+	return f.fsm.Snapshot()
+}
+
+func TestOneGoroutineCallsTheFSM(t *testing.T) {
+	runOnBoth(t, func(c *cluster) {
+		leader, followers := c.found(3)
+		traced := new(tracedFSM)
+		c.stop(followers[0])
+		c.startWith(followers[0], traced)
+		for range 5 {
+			c.write(leader, slices.Repeat([]string{"x"}, 10)...)
+			c.settle()
+			c.must(followers[0].Snapshot())
+		}
+		require.Len(c, slices.Compact(traced.goroutines.all()), 1)
+	})
+}
+
+func TestAnElectionDoesNotWaitForEarlierCalls(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, _ := c.found(3)
+		setDistance := func(d time.Duration) {
+			for _, s := range c.servers {
+				s.distance.Store(int64(d))
+			}
+		}
+		setDistance(time.Minute) // these calls are as good as lost
+		leader.Apply([]byte("lost"), 0)
+		pass(5 * electionTimeout)
+		setDistance(0)
+		pass(5 * electionTimeout)
+
+		require.Len(c, c.leaders(), 1)
+		began := time.Now()
+		c.write(c.leaders()[0], "a")
+		require.Less(c, time.Since(began), electionTimeout, "in virtual time")
+	})
+}
+
+func TestCommandsDoNotWaitForTheCallBefore(t *testing.T) {
+	for name, story := range map[string]struct {
+		commands, size int
+		// The calls after the first take this long.
+		laterDistance, limit time.Duration
+	}{
+		"a second command":       {1, 10, farAway, farAway * 5 / 4},
+		"many large commands":    {16, 256 << 10, farAway, farAway * 9 / 4},
+		"it overtakes the first": {1, 10, farAway / 10, farAway * 5 / 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(c *cluster) {
+				leader, followers := c.found(2)
+				followers[0].distance.Store(int64(farAway))
+				leader.Apply([]byte("first"), 0)
+				pass(farAway / 10)
+
+				followers[0].distance.Store(int64(story.laterDistance))
+				began := time.Now()
+				var last raft.Future
+				for range story.commands {
+					last = leader.Apply([]byte(strings.Repeat("x", story.size)), 0)
+				}
+				c.must(last)
+				require.Less(c, time.Since(began), story.limit, "in virtual time")
+			})
+		})
+	}
+}
+
+func TestARefusedBackupIsUndoneWithOneRetainedSnapshot(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("an open snapshot would fail its removal")
+	}
+	snapshots, err := raft.NewFileSnapshotStore(t.TempDir(), 1, io.Discard)
+	require.NoError(t, err)
+	run(t, func(c *cluster) {
+		s := c.plan("a")
+		s.fsm = new(fsm)
+		_, s.transport = raft.NewInmemTransport(s.Address)
+		s.notified = make(chan bool, 10)
+		s.api, err = raft.NewRaft(c.config(s), s.fsm, s.store, s.store, snapshots, s.transport)
+		require.NoError(c, err)
+		c.must(s.BootstrapCluster(configurationOf(s)))
+		c.write(c.settle(), "old")
+		require.ErrorContains(c, s.Restore(backup(1, "corrupt")), "the earlier state is back")
+		c.requireState(c.servers, "old")
+	})
+}
