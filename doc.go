@@ -42,7 +42,6 @@
 //	consistent hashing                          kv/ring
 //	health checks and metrics of a node         replicated/monitor, replicated/otel
 //	to replace hashicorp/raft by one import     compat/raft
-//	run an FSM written for hashicorp/raft       replicated/hashicorp
 //
 // # Test my system
 //

@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 root=$PWD
 module=github.com/tenet-go/tenet
 # Directories of the published modules other than the root module.
-nested=(balance/grpcbalance compat/raft examples/conformance examples/faults examples/ledger examples/transfer kv/server replicated/hashicorp replicated/otel)
+nested=(balance/grpcbalance compat/raft examples/conformance examples/faults examples/ledger examples/transfer kv/server replicated/otel)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

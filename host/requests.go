@@ -14,8 +14,6 @@ import (
 // What counts as one request depends on the service:
 //
 //   - A replicated log: a call of Do or Read, or an attempt of a remote client.
-//   - The hashicorp adapter: a batch of Apply calls, without their wait in the
-//     queue.
 //   - A counter and Ben-Or: an update, Value or Propose.
 //   - A register: a request to the protocol, without the wait for earlier
 //     calls. Update has a read and a write.

@@ -7,7 +7,6 @@ import (
 	"iter"
 
 	"github.com/tenet-go/tenet/internal/deadline"
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/election"
@@ -93,15 +92,8 @@ func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term)
 	}
 }
 
-// ResignAtOnce is for package hashicorp, whose users transfer leadership while they keep
-// the function of Lead waiting. After it, no change of the members waits for that function.
-func (n *Node) ResignAtOnce(private.Key) { n.resignsAtOnce.Store(true) }
-
 // suspendLeadWork is membership.ExecutorConfig.SuspendWork.
 func (n *Node) suspendLeadWork(term uint64) <-chan struct{} {
-	if n.resignsAtOnce.Load() {
-		return nil
-	}
 	// The log gives up a transfer after one election timeout.
 	return n.leadWork.Suspend(term, 2*n.config.ElectionTimeout)
 }

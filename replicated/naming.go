@@ -57,10 +57,6 @@ func (n *Naming) Flags(set *flag.FlagSet) {
 	set.StringVar(&n.Advertise, "advertise", "", "`address` at which other nodes reach this one (default -listen)")
 }
 
-// CloseWithNode is for Tenet's own services with one group. It makes a new server
-// close with its only node, as after [Start].
-func (s *Server) CloseWithNode(private.Key) { s.owned = true }
-
 // OpenNamed is for Tenet's own services. It is [Open] for a node that may have a name,
 // and runs only group 1. Without a name, the roster is nil.
 func OpenNamed(ctx context.Context, key private.Key, c Config) (*Server, *roster.Roster, error) {

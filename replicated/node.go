@@ -86,13 +86,11 @@ type Node struct {
 	failureAnnounced atomic.Bool
 
 	// Leadership: see connectLeadership.
-	leaders  *leadership.History[Term]
-	leadWork *leadership.Work
-	// resignsAtOnce means that ResignAtOnce was called.
-	resignsAtOnce atomic.Bool
-	elections     *election.Starter
-	handover      *handover.Handover
-	watchdog      *watchdog.Watchdog
+	leaders   *leadership.History[Term]
+	leadWork  *leadership.Work
+	elections *election.Starter
+	handover  *handover.Handover
+	watchdog  *watchdog.Watchdog
 
 	clients *serve.Server
 
@@ -101,9 +99,8 @@ type Node struct {
 
 	stateParts
 
-	contact contact
-	seen    atomic.Pointer[Status] // the last Status that did not time out
-	closed  chan struct{}          // when Close has returned
+	seen   atomic.Pointer[Status] // the last Status that did not time out
+	closed chan struct{}          // when Close has returned
 }
 
 const (

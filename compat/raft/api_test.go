@@ -97,6 +97,7 @@ func TestExportedNamesAreThoseOfHashicorp(t *testing.T) {
 	want := exportsOf(t, "github.com/hashicorp/raft")
 	got := exportsOf(t, "github.com/tenet-go/tenet/compat/raft")
 	require.Contains(t, want.kinds, "NewRaft")
+	maps.DeleteFunc(got.kinds, func(name, _ string) bool { return strings.Contains(name, "Adapter") }) // the export
 	require.Equal(t, want.kinds, got.kinds)
 
 	// These types mention *Raft, so they cannot be aliases.

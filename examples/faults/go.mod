@@ -11,7 +11,6 @@ require (
 	github.com/stretchr/testify v1.12.1
 	github.com/tenet-go/tenet v0.0.0-20270110000821-2a8dc88998a9
 	github.com/tenet-go/tenet/compat/raft v0.0.0-20270110000821-2a8dc88998a9
-	github.com/tenet-go/tenet/replicated/hashicorp v0.0.0-20270110000821-2a8dc88998a9
 	go.etcd.io/etcd/client/v3 v3.7.5
 	go.uber.org/zap v1.28.0
 )

@@ -218,7 +218,7 @@ func TestARemovedNodeKeepsTheApplicationsFiles(t *testing.T) {
 func TestErasingKnowsAllFilesOfANode(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
 		folder := f.removeD()
-		require.NoError(t, roster.Erase(folder))
+		require.NoError(t, datadir.Erase(folder))
 		names, err := folder.Names()
 		require.NoError(t, err)
 		require.Equal(t, []string{datadir.ErasedFile}, names)
@@ -249,7 +249,7 @@ func TestAnInterruptedErasureSparesARestoredNode(t *testing.T) {
 		require.ErrorIs(t, f.try('d', c), fs.ErrPermission)
 		f.wipe("abc")
 
-		require.NoError(t, roster.Erase(folder))
+		require.NoError(t, datadir.Erase(folder))
 		c = f.config('d')
 		c.Naming, c.ID, c.Peers = replicated.Naming{}, 1, replicated.Peers{1: c.Listen}
 		require.NoError(t, replicated.Restore(c, &backup))

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/clusterid"
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -108,7 +107,3 @@ func (v View) member(id machine.NodeID) (Member, bool) {
 	}
 	return Member{}, false
 }
-
-// OwnServer makes a new *replicated.Server close with its only node, as after
-// replicated.Start. The module replicated/hashicorp calls it.
-func OwnServer(server interface{ CloseWithNode(private.Key) }) { server.CloseWithNode(private.Key{}) }

@@ -228,12 +228,8 @@ func (r *Roster) renew() error {
 	if err := r.store(old); err != nil {
 		return err
 	}
-	if err := Erase(r.config.Folder); err != nil {
+	if err := datadir.Erase(r.config.Folder); err != nil {
 		return fmt.Errorf("erase the data of a removed node: %w", err)
 	}
 	return r.store(r.successor())
 }
-
-// Erase removes the host's files from a data directory, and leaves those of the
-// application.
-func Erase(folder disk.Folder) error { return datadir.Erase(folder) }

@@ -1,5 +1,5 @@
-// Package hashicorp runs one key-value server on hashicorp/raft, on compat/raft
-// and on Tenet's adapter, under the same faults. See README.md.
+// Package hashicorp runs one key-value server on hashicorp/raft and on compat/raft,
+// under the same faults. See README.md.
 package hashicorp
 
 import (
@@ -21,7 +21,7 @@ import (
 
 var (
 	rounds    = flag.Int("rounds", 0, "how often to inject each kind of fault; 0 skips the tests")
-	snapshots = flag.Bool("snapshots", false, "take a snapshot every second or two, and keep only 32 older logs; the adapter ignores this")
+	snapshots = flag.Bool("snapshots", false, "take a snapshot every second or two, and keep only 32 older logs")
 )
 
 var options = faulttest.Options{Leader: isLeader, Overlap: 2, Failover: 30 * time.Second}
@@ -76,8 +76,6 @@ func TestHashicorpStalls(t *testing.T) {
 	}
 	t.Fatal("the cluster has stalled, but no log shows a stuck leadership transfer")
 }
-
-func TestTenet(t *testing.T) { faulttest.CheckWith(t, cluster(t, tenetAdapter), options) }
 
 func TestCompatOnBolt(t *testing.T) { faulttest.CheckWith(t, cluster(t, compatOnBolt), options) }
 

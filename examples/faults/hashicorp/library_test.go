@@ -11,11 +11,9 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 
 	compat "github.com/tenet-go/tenet/compat/raft"
-	"github.com/tenet-go/tenet/replicated"
-	adapter "github.com/tenet-go/tenet/replicated/hashicorp"
 )
 
-// library has the methods that the server uses. All three Raft types have them.
+// library has the methods that the server uses. Both Raft types have them.
 type library interface {
 	Apply(cmd []byte, timeout time.Duration) raft.ApplyFuture
 	State() raft.RaftState
@@ -30,18 +28,12 @@ const (
 	hashicorpOnBolt stack = "hashicorp/raft on raft-boltdb"
 	compatOnBolt    stack = "compat/raft on raft-boltdb"
 	compatOnWAL     stack = "compat/raft on raft-wal"
-	tenetAdapter    stack = "replicated/hashicorp"
 )
 
 // electionTimeout is below the default of one second only to shorten the test.
 const electionTimeout = 300 * time.Millisecond
 
 func start(s settings, f raft.FSM) (library, error) {
-	if s.Stack == tenetAdapter {
-		node := replicated.Config{Dir: "data", Listen: s.Listen, ElectionTimeout: electionTimeout}
-		return adapter.NewRaft(adapter.Config{LocalID: s.Self.ID, Servers: s.Servers, Node: node}, f)
-	}
-
 	config := raft.DefaultConfig()
 	config.LocalID = s.Self.ID
 	config.ElectionTimeout = electionTimeout

@@ -12,7 +12,7 @@ import (
 // byPath assigns a file to the first row that has a prefix of its path. A system
 // that is listed twice gets twice as many seeds.
 var byPath = []struct{ prefixes, systems string }{
-	{"kv/server/ replicated/hashicorp/ compat/raft/", ""}, // modules of their own
+	{"kv/server/ compat/raft/", ""}, // modules of their own
 
 	{"kv/shard/pin.go kv/shard/client/snapshot.go kv/cluster/members.go kv/cluster/admin.go kv/cluster/status.go", "kv-cluster placement"},
 	{"kv/cluster/", "kv-cluster"},

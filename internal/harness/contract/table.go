@@ -52,7 +52,7 @@ func (t *Table) Add(d *service.Description, row Row) {
 }
 
 // Nested are the services in other modules, which only their own tests can run.
-var Nested = []struct{ Name, Module string }{{"kv-server", "kv/server"}, {"hashicorp", "replicated/hashicorp"}}
+var Nested = []struct{ Name, Module string }{{"kv-server", "kv/server"}}
 
 // AddNested adds a row for each of the services in other modules.
 func (t *Table) AddNested() {

@@ -30,7 +30,6 @@ var agreeTests = map[string]string{
 	"lock.Table":                        "lock/agree_test.go",
 	"lock/client.Service":               "lock/agree_service_test.go",
 	"replicated.Value[T]":               "examples/counter/agree_test.go",
-	"replicated/hashicorp.stateMachine": "replicated/hashicorp/agree_test.go",
 	"rsm.Replica":                       "rsm/agree_test.go",
 	"twopc/coordinator.replica":         "twopc/coordinator/agree_test.go",
 }

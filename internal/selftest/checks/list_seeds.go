@@ -40,8 +40,6 @@ var failedSeeds = []struct {
 	{"full/linearizability", 400030498},
 	{"full/linearizability/follow", 985550090},
 	{"full/mutants", 502162792},
-	{"full/replicated/hashicorp", 185376390},
-	{"full/replicated/hashicorp", 674062941},
 	{"full/replicated/replicatedtest", 540689093},
 	{"full/spec", 120022759},
 	{"race/cmd/tenet", 317691916},

@@ -37,8 +37,9 @@
 // of writes in the snapshot and another only in the log. The tests start the
 // service on a copy, print its state, write more, restart it, and print the
 // state again. The transcript must equal the text file that the release produced
-// in the same way. The modules kv/server, replicated/hashicorp and compat/raft have
-// fixtures of their own, which their tests named TestReleasedData... open.
+// in the same way. The modules kv/server and compat/raft have fixtures of their own,
+// which their tests named TestReleasedData... open. The latter also exports those of
+// replicated/hashicorp, whose writers are in that module at release 7.
 //
 // Other fixtures each have one subject:
 //
@@ -65,7 +66,7 @@
 // # Rolling upgrades
 //
 // TestRollingUpgrade builds tenet-kv and testdata/programs at the last release and
-// from the checkout. For each service that has peers, except replicated/hashicorp,
+// from the checkout. For each service that has peers,
 // it upgrades a cluster of processes one node at a time, under load. At each stage it
 // requires progress, and checks the service's promise. Where a service has remote
 // clients, one of each build runs through the whole upgrade. Most cases end with the

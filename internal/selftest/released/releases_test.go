@@ -56,9 +56,7 @@ var (
 				"testdata/writer/write_test.go", "testdata/writer/since_d16ed477_test.go", "testdata/writer/d16ed477_test.go",
 			}},
 			{"kv/server", "kv/server", []string{"released_test.go", "testdata/writer/write_test.go"}},
-			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
 		},
-		currentDependencies: []string{"replicated/hashicorp"}, // avoids hashicorp/raft v1.8.0
 	}
 	release81f45b62 = release{
 		name: "81f45b62", commit: "81f45b6269aaeef33ec29dac7b05cd3b22ad403e",
@@ -73,7 +71,6 @@ var (
 			{"kv/server", "kv/server", []string{
 				"released_test.go", "released_blob_test.go", "testdata/writer/write_test.go", "testdata/writer/blob_test.go",
 			}},
-			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
 		},
 	}
 	release234cdcbd = release{
@@ -91,7 +88,6 @@ var (
 				"released_test.go", "released_blob_test.go",
 				"testdata/writer/write_test.go", "testdata/writer/blob_test.go", "testdata/writer/schemes_test.go",
 			}},
-			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
 		},
 	}
 	releaseDd5ee4ed = release{
@@ -111,9 +107,6 @@ var (
 				"released_test.go", "released_blob_test.go",
 				"testdata/writer/write_test.go", "testdata/writer/blob_test.go", "testdata/writer/schemes_test.go",
 				"testdata/writer/alarm_test.go",
-			}},
-			{"replicated/hashicorp", "replicated/hashicorp", []string{
-				"released_test.go", "released_store_test.go", "testdata/writer/write_test.go", "testdata/writer/store_test.go",
 			}},
 		},
 	}
@@ -145,9 +138,6 @@ var (
 				"released_test.go", "released_blob_test.go",
 				"testdata/writer/write_test.go", "testdata/writer/blob_test.go", "testdata/writer/schemes_test.go",
 				"testdata/writer/alarm_test.go", "testdata/writer/shared_test.go",
-			}},
-			{"replicated/hashicorp", "replicated/hashicorp", []string{
-				"released_test.go", "released_store_test.go", "testdata/writer/write_test.go", "testdata/writer/store_test.go",
 			}},
 			{"compat/raft", "compat/raft", []string{
 				"cluster_test.go", "program_test.go", "released_test.go", "testdata/writer/write_test.go",

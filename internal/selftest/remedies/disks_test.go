@@ -341,7 +341,7 @@ func replaceNode(w *world) {
 	w.replace(2)
 }
 
-// startAtOnce makes a node start as those of replicated/hashicorp do.
+// startAtOnce makes a node start as that of a service without an init does.
 func startAtOnce(clusterID string) func(*replicated.Config) {
 	return func(c *replicated.Config) {
 		c.SetCreation(private.Key{}, creation.Rule{Mode: creation.AtOnce, ClusterID: clusterID})

@@ -91,7 +91,7 @@ func (v variant) describe(name string, settings ...service.Setting) *service.Des
 			(*replicated.Typed[int, int])(nil), (*replicated.Stream[int, int])(nil), (*replicated.Future[int])(nil),
 		},
 		Uncalled: map[string]string{
-			"Node.Scheduler": ownServices, "Client.Scheduler": ownServices, "Node.LastContact": "the workload of replicated/hashicorp calls it",
+			"Node.Scheduler": ownServices, "Client.Scheduler": ownServices,
 			"Node.Finalize": "a simulated cluster is new, and so final from its start",
 		},
 	}
