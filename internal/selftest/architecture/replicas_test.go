@@ -20,18 +20,18 @@ import (
 // agreeTests has each replicated state machine, with the test that passes it to
 // agreetest.Check, directly or as a part of another one.
 var agreeTests = map[string]string{
-	"examples/ledger.Ledger":            "examples/ledger/agree_test.go",
-	"kv.State":                          "kv/client/agree_test.go",
-	"kv/client.Service":                 "kv/client/agree_test.go",
-	"kv/server.onDisk":                  "kv/server/agree_test.go",
-	"kv/server.withMetadata":            "kv/server/agree_test.go",
-	"kv/shard.State":                    "kv/shard/client/agree_test.go",
-	"kv/shard/client.replica":           "kv/shard/client/agree_test.go",
-	"lock.Table":                        "lock/agree_test.go",
-	"lock/client.Service":               "lock/agree_service_test.go",
-	"replicated.Value[T]":               "examples/counter/agree_test.go",
-	"rsm.Replica":                       "rsm/agree_test.go",
-	"twopc/coordinator.replica":         "twopc/coordinator/agree_test.go",
+	"examples/ledger.Ledger":    "examples/ledger/agree_test.go",
+	"kv.State":                  "kv/client/agree_test.go",
+	"kv/client.Service":         "kv/client/agree_test.go",
+	"kv/server.onDisk":          "kv/server/agree_test.go",
+	"kv/server.withMetadata":    "kv/server/agree_test.go",
+	"kv/shard.State":            "kv/shard/client/agree_test.go",
+	"kv/shard/client.replica":   "kv/shard/client/agree_test.go",
+	"lock.Table":                "lock/agree_test.go",
+	"lock/client.Service":       "lock/agree_service_test.go",
+	"replicated.Value[T]":       "examples/counter/agree_test.go",
+	"rsm.Replica":               "rsm/agree_test.go",
+	"twopc/coordinator.replica": "twopc/coordinator/agree_test.go",
 }
 
 // withoutAgreeTest has the other types with such a Restore method, and the reasons.
@@ -41,9 +41,10 @@ var withoutAgreeTest = map[string]string{
 	"replicated/internal/guard.stateMachine":      "it passes calls on to the user's application",
 	"replicated/internal/applier.poisoned":        "it has no state",
 	"replicated/internal/backupfile.snapshotOnly": "it applies no commands",
-	"rsm.batchApp":             "it is a model in a proof",
-	"rsm.plainApp":             "it is a model in a proof",
-	"rsm/replog/logtest.store": "it is test equipment",
+	"compat/raft/internal/adapter.reader":         "it applies no commands",
+	"rsm.batchApp":                                "it is a model in a proof",
+	"rsm.plainApp":                                "it is a model in a proof",
+	"rsm/replog/logtest.store":                    "it is test equipment",
 }
 
 // A state machine is recognized by its method Restore(io.Reader). So this misses one
