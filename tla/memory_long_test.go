@@ -89,8 +89,8 @@ func TestAHopelessSetIsRefusedBeforeItFillsTheMemory(t *testing.T) {
 
 func TestTheStatesOfASearchAreNoLargeValue(t *testing.T) {
 	limitMemory(t)
-	m, err := tla.Load(inline(`VARIABLE x Init == x = <<0>> Next == x[1] < 400 /\ x' = [i \in 1..5000 |-> x[1] + 1]`,
-		"INIT Init NEXT Next CHECK_DEADLOCK FALSE"), "M.cfg")
+	m, err := tla.Load(inline(`VARIABLE x Init == x = <<0>> Next == x[1] < 400 /\ x' = [i \in 1..5000 |-> x[1] + 1] Inv == x[1] <= 400`,
+		"INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE"), "M.cfg")
 	require.NoError(t, err)
 	r, report := checkModel(t, m)
 	require.Equal(t, check.OK, r.Verdict, report)
@@ -122,4 +122,58 @@ Moved(to(_)) == [m \in S |-> Q[to(CHOOSE i \in 1..9 : Q[i] = m)]]
 Two == {Moved(LAMBDA i : (i % 9) + 1), Moved(LAMBDA i : IF i < 3 THEN 3 - i ELSE i)}`,
 		"CONSTANT S = {m1, m2, m3, m4, m5, m6, m7, m8, m9}\nSYMMETRY Two"), "M.cfg")
 	require.ErrorContains(t, err, "M.cfg:2:10: evaluating this expression needs more than 8 MiB")
+}
+
+func TestTheStringsOfASearchCountTogether(t *testing.T) {
+	limitMemory(t)
+	for _, next := range []string{`x' = x \o "b"`, `x' = ToString(<<x>>)`} {
+		m, err := tla.Load(inline(`VARIABLE x Init == x = "a" Next == Len(x) < 5000 /\ `+next, "INIT Init NEXT Next"), "M.cfg")
+		require.NoError(t, err)
+		r, report := checkModel(t, m)
+		require.Equal(t, check.SpecFailed, r.Verdict, next)
+		require.Regexp(t, `M.tla:3:\d+: keeping all strings of the model needs more than 1 MiB of memory; buy more`, report)
+	}
+}
+
+// The states have 230 MiB together, and none is needed after its successor.
+func TestLargeStatesAreNotKept(t *testing.T) {
+	limitMemory(t)
+	m, err := tla.Load(inline(`VARIABLE x Init == x = <<0>> Next == x' = IF x[1] < 300 THEN [i \in 1..50000 |-> x[1] + i] ELSE x`,
+		"INIT Init NEXT Next"), "M.cfg")
+	require.NoError(t, err)
+	live := func() uint64 {
+		runtime.GC()
+		var stats runtime.MemStats
+		runtime.ReadMemStats(&stats)
+		return stats.HeapAlloc
+	}
+	before := live()
+	var atEnd uint64
+	spec := check.Of(m.Program)
+	whole := spec.New
+	spec.New = func(h eval.Host) check.Evaluator {
+		return observed{whole(h), func(s eval.State) {
+			if datum.At(s[0], 0).Int() == 300 {
+				atEnd = live()
+			}
+		}}
+	}
+
+	r, err := check.Run(t.Context(), spec, check.Options{Memory: 1 << 20, Workers: 1})
+
+	require.NoError(t, err)
+	require.Equal(t, check.OK, r.Verdict)
+	require.Positive(t, atEnd)
+	require.Less(t, atEnd, before+32<<20)
+}
+
+// observed is an evaluator that shows each state before it is expanded.
+type observed struct {
+	check.Evaluator
+	see func(eval.State)
+}
+
+func (o observed) Next(s eval.State, yield func(int, eval.State) bool) error {
+	o.see(s)
+	return o.Evaluator.Next(s, yield)
 }

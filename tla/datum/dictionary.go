@@ -14,6 +14,8 @@ type Dictionary struct {
 	words [dictionaryDepths * dictionaryWords]atomic.Pointer[Node]
 	// foreign is set if another process made the encodings: see ImportTables.
 	foreign *tables
+	// elements counts those of all words, with their parts.
+	elements atomic.Int64
 }
 
 const (
@@ -22,6 +24,11 @@ const (
 	dictionaryDepths = 3
 	dictionaryWords  = 1 << 12
 	dictionaryProbes = 2
+
+	// Words stay in memory while the states that had them go to disk. So the
+	// elements of one word are limited, and those of all words, to 32 MiB.
+	wordElements       = 1 << 12
+	dictionaryElements = 1 << 21
 )
 
 // AppendTo is like the function AppendTo. Only this Dictionary can decode the
@@ -50,6 +57,9 @@ func (y *Dictionary) number(n *Node, depth int) (number uint64, ok bool) {
 		number = first + (sum+probe)%dictionaryWords
 		word := &y.words[number]
 		if word.Load() == nil {
+			if !y.makeRoom(n) {
+				return 0, false
+			}
 			word.CompareAndSwap(nil, n)
 		}
 		if word.Load().hashSum() == sum {
@@ -57,6 +67,34 @@ func (y *Dictionary) number(n *Node, depth int) (number uint64, ok bool) {
 		}
 	}
 	return 0, false
+}
+
+// makeRoom counts a new word, or reports that it is too large.
+func (y *Dictionary) makeRoom(n *Node) bool {
+	if y.elements.Load() >= dictionaryElements {
+		return false
+	}
+	left := n.roomAfter(wordElements)
+	if left < 0 {
+		return false
+	}
+	y.elements.Add(int64(wordElements - left))
+	return true
+}
+
+// roomAfter subtracts the elements of a node and of its parts from room. It stops
+// counting when the result is negative.
+func (n *Node) roomAfter(room int) int {
+	room -= len(n.elems)
+	for _, e := range n.elems {
+		if room < 0 {
+			break
+		}
+		if e.Kind() >= KindSet {
+			room = e.node.roomAfter(room)
+		}
+	}
+	return room
 }
 
 // word returns the node that has a number, or nil.

@@ -59,6 +59,7 @@ func internSlow(text string) int64 {
 		return n
 	}
 	noteElements(len(text) / int(elementBytes))
+	textBytes.Add(int64(len(text)) + textOverhead)
 	table := *names.table.Load()
 	n := int64(prefix(text))<<32 | int64(len(table))
 	hash := hashText(text)

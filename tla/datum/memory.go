@@ -11,7 +11,8 @@ import (
 // An operation that exceeds one panics with an *Error whose Limit is set.
 type MemoryLimit struct {
 	// Value limits one string, set or function, without the parts of its
-	// elements. An element takes 16 bytes.
+	// elements. An element takes 16 bytes. It also limits all strings together
+	// that are made after SetMemoryLimit, since a string is never freed.
 	Value int64
 	// Growth limits how much the live heap may grow during one computation: see
 	// [Gauge]. It catches large values that consist of small ones. It must leave
@@ -30,6 +31,7 @@ var memoryLimit atomic.Pointer[MemoryLimit]
 // SetMemoryLimit sets the limit for the whole process, as the heap is shared,
 // and returns the previous one. Initially there is no limit.
 func SetMemoryLimit(limit MemoryLimit) (previous MemoryLimit) {
+	textBytes.Store(0)
 	if old := memoryLimit.Swap(&limit); old != nil {
 		return *old
 	}
@@ -62,6 +64,22 @@ func NeedBytes(bytes int64) {
 	}
 }
 
+// textBytes is the memory of the texts that were interned since SetMemoryLimit.
+var textBytes atomic.Int64
+
+// textOverhead is about the memory of an interned text besides its bytes: its
+// entries in the table and in the maps, which are copied as they grow.
+const textOverhead = 128
+
+// ComputedString is [String] for the result of an operator. It panics with an *Error
+// if all strings together exceed the memory limit.
+func ComputedString(text string) Datum {
+	if l := exceeded(textBytes.Load() + int64(len(text))); l != nil {
+		l.refuse("keeping all strings of the model", l.Value)
+	}
+	return String(text)
+}
+
 // NeedElements is NeedBytes for a set or a function with n elements.
 func NeedElements(n int64) { NeedBytes(n * elementBytes) }
 
@@ -86,6 +104,24 @@ func noteElements(n int) {
 	if n >= bulkyElements {
 		bulk.Add(int64(n / elementsPerStep))
 	}
+}
+
+// CacheGauge tells a cache of values when to empty itself. A cache has a bounded
+// number of entries, but each may hold megabytes. The zero value is ready for use.
+type CacheGauge struct {
+	emptied int64 // the value of bulk when the cache was last emptied
+}
+
+// Full reports whether the bulky values that were made since it last returned true
+// could fill half of MemoryLimit.Value. It counts those of all goroutines, so the
+// bound holds for all caches together.
+func (g *CacheGauge) Full() bool {
+	made := bulk.Load() - g.emptied
+	if made == 0 || exceeded(2*made*elementsPerStep*elementBytes) == nil {
+		return false
+	}
+	g.emptied += made
+	return true
 }
 
 // Gauge ends a computation during which the heap outgrows MemoryLimit.Growth. A

@@ -214,13 +214,18 @@ func (r *recall) learn(k recallKey, site int, f *frame, part act) bool {
 		return more
 	}
 	if all.stored+len(all.assignments) > mostStored {
-		clear(all.known)
-		clear(all.assignments)
-		clear(all.lists)
-		all.stored = 0
+		all.forget()
 	}
 	all.known[k.placeOf(mostEffects)] = effect{k, all.sharedWays(own.ways)}
 	return true
+}
+
+// forget drops all effects.
+func (all *effects) forget() {
+	clear(all.known)
+	clear(all.assignments)
+	clear(all.lists)
+	all.stored = 0
 }
 
 // sharedWays returns the first list of ways that is the same.

@@ -84,6 +84,7 @@ func (e *Evaluator) frame(u *unit) *frame {
 	f.depth, f.chains, e.saved, e.kept = 0, nil, e.saved[:0], e.kept[:0]
 	e.nested = 0
 	e.gauge = datum.Gauge{}
+	e.recall.limitMemory()
 	f.forget(*f.lasting)
 	*f.lasting = (*f.lasting)[:0]
 	clear(f.active)

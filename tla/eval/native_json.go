@@ -7,9 +7,9 @@ import (
 )
 
 var _ = register("Json", map[string]native{
-	"ToJson":            {unary: func(v datum.Datum) datum.Datum { return datum.String(string(appendJSON(nil, v))) }},
-	"ToJsonArray":       {unary: func(v datum.Datum) datum.Datum { return datum.String(string(appendArray(nil, v))) }},
-	"ToJsonObject":      {unary: func(v datum.Datum) datum.Datum { return datum.String(string(appendObject(nil, v))) }},
+	"ToJson":            {unary: func(v datum.Datum) datum.Datum { return datum.ComputedString(string(appendJSON(nil, v))) }},
+	"ToJsonArray":       {unary: func(v datum.Datum) datum.Datum { return datum.ComputedString(string(appendArray(nil, v))) }},
+	"ToJsonObject":      {unary: func(v datum.Datum) datum.Datum { return datum.ComputedString(string(appendObject(nil, v))) }},
 	"JsonSerialize":     unsupportedNative("Json!JsonSerialize", noFiles),
 	"JsonDeserialize":   {call: readJSON},
 	"ndJsonSerialize":   unsupportedNative("Json!ndJsonSerialize", noFiles),

@@ -36,7 +36,7 @@ func concatenate(s, t datum.Datum) datum.Datum {
 		refuseArgument(1, `\o`, "a string, as the first is", t)
 	}
 	datum.NeedBytes(int64(len(s.Text()) + len(t.Text())))
-	return datum.String(s.Text() + t.Text())
+	return datum.ComputedString(s.Text() + t.Text())
 }
 
 func tail(s datum.Datum) datum.Datum {
@@ -47,7 +47,7 @@ func tail(s datum.Datum) datum.Datum {
 		refuse("attempted to apply Tail to the empty sequence")
 	}
 	_, size := utf8.DecodeRuneInString(s.Text())
-	return datum.String(s.Text()[size:])
+	return datum.ComputedString(s.Text()[size:])
 }
 
 func subSequence(c *call) datum.Datum {
@@ -70,7 +70,7 @@ func substring(s datum.Datum, from, to int64) datum.Datum {
 	case to > n:
 		refuse("the third argument of SubSeq is %d, which is not in the domain of %s", to, s)
 	}
-	return datum.String(string(runes[from-1 : to]))
+	return datum.ComputedString(string(runes[from-1 : to]))
 }
 
 func selectSequence(c *call) datum.Datum {

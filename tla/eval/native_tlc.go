@@ -32,7 +32,7 @@ func toString(v datum.Datum) datum.Datum {
 	if strings.Contains(text, "...") {
 		v.Hash() // panics for exactly these values
 	}
-	return datum.String(text)
+	return datum.ComputedString(text)
 }
 
 func printAnd(c *call) datum.Datum {

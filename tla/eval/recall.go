@@ -179,6 +179,17 @@ type recall struct {
 	kept    int         // how many truths were kept
 	habits  []habit
 	effects effects
+	gauge   datum.CacheGauge
+}
+
+// limitMemory drops the remembered values if they may be too large.
+func (r *recall) limitMemory() {
+	if r == nil || !r.gauge.Full() {
+		return
+	}
+	clear(r.entries)
+	r.count = 0
+	r.effects.forget()
 }
 
 // recallKey is a hash of a piece of code and its inputs.
