@@ -52,7 +52,6 @@ func TestModelsHold(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, check.OK, r.Verdict, "%v", r.Property)
 			require.True(t, r.Complete)
-			require.NotContains(t, r.Warnings, check.NoFairBehavior)
 			require.Equal(t, m.Distinct, r.Stats.Distinct)
 			require.Equal(t, m.Generated, r.Stats.Generated)
 			if m.Depth > 0 {

@@ -25,7 +25,7 @@ func eachProof(t *testing.T, test func(*testing.T, *tla.Model, smt.Options)) {
 	for _, config := range configs {
 		name := strings.TrimSuffix(config, ".cfg")
 		t.Run(name, func(t *testing.T) {
-			m, err := tla.Load(spec.Files, config, tla.WithLibrary("abstract"), tla.LeaveOutTemporal())
+			m, err := tla.Load(spec.Files, config, tla.WithLibrary("abstract"))
 			require.NoError(t, err)
 			text, err := fs.ReadFile(spec.Files, name+".cert")
 			require.NoError(t, err, "run tenet spec prove --save spec/%s", config)

@@ -7,12 +7,14 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/tla/check"
+	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
 // Check explores all states of the model and checks everything that its
 // configuration names. A violation is reported in the result, not as an error.
+// The verdict is OK only if everything was checked: see check.Result.Unchecked.
 // The error is a *TemporalError if the model has a temporal property and was
 // loaded with neither WithTemporal nor LeaveOutTemporal. If the specification
 // uses TLCGet("config") or TLCGet("queue"), the number of workers defaults to
@@ -99,7 +101,7 @@ func (m *Model) checkable() error {
 	return nil
 }
 
-// warned adds a warning to a result for each thing that was not checked.
+// warned adds the warnings about the model to a result.
 func (m *Model) warned(r *check.Result) *check.Result {
 	if r == nil {
 		return nil
@@ -107,9 +109,12 @@ func (m *Model) warned(r *check.Result) *check.Result {
 	for _, f := range distinct(m.LeftOut) {
 		r.Warnings = append(r.Warnings, "The property "+describeFormula(f)+" was left out: it is about whole behaviors.")
 	}
-	r.Warnings = slices.Concat(m.Overrides, plusCalProblems(sources(m.Spec)), r.Warnings, m.Program.FileWarnings())
+	translations := slices.DeleteFunc(plusCalProblems(sources(m.Spec)), func(problem string) bool { return slices.Contains(r.Unchecked, problem) })
+	r.Warnings = slices.Concat(translations, r.Warnings, m.Program.FileWarnings())
 	for _, n := range m.Config.Ignored {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("The engine ignores %s (%s:%v).", n.Text, m.Config.File, n.Pos))
+		if n.Text == config.Reward { // the others are in Program.Unchecked
+			r.Warnings = append(r.Warnings, fmt.Sprintf("The engine ignores %s (%s:%v).", n.Text, m.Config.File, n.Pos))
+		}
 	}
 	return r
 }

@@ -42,6 +42,7 @@
 //     expected one, because the engine's messages differ from TLC's.
 //   - \cdot in an instance, unless the instance only renames variables and the
 //     \cdot is not inside an ENABLED.
+//   - A module with a Java override: see [IgnoreJava].
 //   - Liveness with SYMMETRY: see [WithoutSymmetry].
 //   - A configuration with brackets that are nested more than 1,001 deep.
 //

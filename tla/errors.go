@@ -63,7 +63,8 @@ func (p Part) ExitCode() int {
 }
 
 // LoadError reports why a model cannot be checked. Err is a *syntax.Error, an
-// *eval.Error, several of them joined, or an error of the file system.
+// *eval.Error, several of them joined, an *OverrideError, or an error of the file
+// system.
 type LoadError struct {
 	Part Part
 	Err  error
@@ -73,6 +74,9 @@ func (e *LoadError) Error() string { return e.Err.Error() }
 
 // Unwrap returns Err.
 func (e *LoadError) Unwrap() error { return e.Err }
+
+// checkSafetyOnly ends the error about a temporal formula that cannot be compiled.
+const checkSafetyOnly = "; or check only safety (LeaveOutTemporal, --leave-out-temporal)"
 
 // TemporalError reports that a model has temporal properties, such as <>P and P
 // ~> Q, and was loaded with neither WithTemporal nor LeaveOutTemporal.

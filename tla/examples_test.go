@@ -219,7 +219,7 @@ func (e example) run(ctx context.Context, files fs.FS, limit time.Duration) (o o
 		return outcome{judgment: wrong, text: err.Error()}
 	}
 	root := tla.WithModule(path.Join(path.Dir(e.Path), filepath.ToSlash(module)))
-	model, err := tla.Load(files, e.Path, root)
+	model, err := tla.Load(files, e.Path, root, tla.IgnoreJava()) // the one override only speeds up its definitions
 	if err != nil {
 		return outcome{judgment: refused, text: err.Error()}
 	}
@@ -242,7 +242,7 @@ func (e example) withTemporal(ctx context.Context, files fs.FS, root tla.Option)
 	if !e.temporal() {
 		return outcome{judgment: wrong, text: "safety properties are taken for temporal ones"}
 	}
-	model, err := tla.Load(files, e.Path, root, tla.WithTemporal())
+	model, err := tla.Load(files, e.Path, root, tla.IgnoreJava(), tla.WithTemporal())
 	if err != nil {
 		return outcome{judgment: refused, text: err.Error()}
 	}
@@ -255,6 +255,9 @@ func (e example) withTemporal(ctx context.Context, files fs.FS, root tla.Option)
 
 // judge compares a result with the manifest.
 func (e example) judge(r *check.Result) outcome {
+	if len(r.Unchecked) == 1 && strings.Contains(r.Unchecked[0], "it has no invariant") {
+		r.Verdict = check.OK // a few models claim nothing, and their manifests have only counts
+	}
 	o := outcome{judgment: wrong, text: results[r.Verdict]}
 	if o.text == "" {
 		o.text = r.Verdict.String()

@@ -5,12 +5,9 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"path"
-	"slices"
 	"strings"
 
-	"github.com/tenet-go/tenet/internal/check/pluscal"
 	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/modules"
@@ -25,9 +22,6 @@ type Model struct {
 	// LeftOut lists the properties, and parts of properties, that
 	// LeaveOutTemporal skipped.
 	LeftOut []eval.Formula
-	// Overrides has a warning for each module with a Java override, which TLC
-	// would use and this engine does not. Check and Simulate repeat them.
-	Overrides []string
 	// Out receives the output of Print and PrintT in expressions that Evaluate
 	// computes. If it is nil, the output is discarded.
 	Out io.Writer
@@ -46,6 +40,7 @@ type loading struct {
 	temporal bool
 	// asymmetric is set by WithoutSymmetry.
 	asymmetric bool
+	ignoreJava bool
 }
 
 // WithModule sets the root module, by name or by file. A name without a
@@ -63,9 +58,17 @@ func WithLibrary(folders ...string) Option {
 }
 
 // LeaveOutTemporal skips the temporal properties, such as liveness, and the
-// temporal parts of other properties. The result has a warning for each.
+// temporal parts of other properties. The result of a check has a warning for
+// each. Without this option, a trace or a proof of a model with such a property
+// does not pass.
 func LeaveOutTemporal() Option {
 	return func(l *loading) { l.leaveOut = true }
+}
+
+// IgnoreJava uses the TLA+ definitions of a module that has a Java override.
+// Without it, Load refuses such a module: see [OverrideError].
+func IgnoreJava() Option {
+	return func(l *loading) { l.ignoreJava = true }
 }
 
 // WithoutSymmetry ignores the SYMMETRY of the configuration, with which temporal
@@ -110,16 +113,19 @@ func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 	case err != nil:
 		return nil, &LoadError{Specification, err}
 	}
+	if overrides := JavaOverrides(files, spec, l.folders...); len(overrides) > 0 && !l.ignoreJava {
+		return nil, &LoadError{Support, overrides[0]}
+	}
 	m, err := compile(spec, model, files)
 	if err != nil {
 		return nil, err
 	}
-	m.Overrides = OverrideWarnings(files, spec, l.folders...)
 	if l.leaveOut {
 		m.LeftOut = m.Program.Temporal
+		m.Program.LeaveOutTemporal = true
 	} else if l.temporal && len(m.Program.Temporal) > 0 {
 		if m.behaviors, err = m.Program.Behaviors(); err != nil {
-			return nil, compileError(err)
+			return nil, compileError(fmt.Errorf("%w%s", err, checkSafetyOnly))
 		}
 	}
 	return m, nil
@@ -149,6 +155,7 @@ func compile(spec *semantic.Spec, model *config.Config, files fs.FS) (*Model, er
 	if err != nil {
 		return nil, compileError(withPlusCal(err, sources(spec)))
 	}
+	program.Unchecked = append(program.Unchecked, staleAlgorithms(sources(spec))...)
 	return &Model{Spec: spec, Config: model, Program: program}, nil
 }
 
@@ -213,33 +220,4 @@ func LoadModule(files fs.FS, file string, folders ...string) (*semantic.Spec, er
 		return nil, withPlusCal(err, read)
 	}
 	return spec, nil
-}
-
-// sources returns the texts of the modules by file name.
-func sources(spec *semantic.Spec) map[string]string {
-	texts := map[string]string{}
-	for _, m := range spec.Modules {
-		if !m.Standard {
-			texts[m.Syntax.File] = strings.Join(m.Syntax.Lines, "\n")
-		}
-	}
-	return texts
-}
-
-// plusCalProblems describes each missing or stale PlusCal translation.
-func plusCalProblems(texts map[string]string) (problems []string) {
-	for _, file := range slices.Sorted(maps.Keys(texts)) {
-		if m := pluscal.Find(file, texts[file]); m != nil && m.Problem() != "" {
-			problems = append(problems, m.Problem())
-		}
-	}
-	return problems
-}
-
-// withPlusCal adds the PlusCal problems to an error that they may have caused.
-func withPlusCal(err error, texts map[string]string) error {
-	for _, problem := range plusCalProblems(texts) {
-		err = errors.Join(errors.New(problem), err)
-	}
-	return err
 }

@@ -38,9 +38,9 @@ func TestSimulationChecksLiveness(t *testing.T) {
 		"a symmetry":                     {flipper(weak, `<>(x = 2)`, "SYMMETRY Swaps CONSTANTS a = a b = b"), check.TemporalViolated, "Back to state"},
 		"an invariant comes first":       {flipper(weak, `<>(x = 3)`, "INVARIANT Small"), check.InvariantViolated, "Small is violated"},
 		"an atom that fails":             {flipper(weak, `<>(x = "a")`, ""), check.SpecFailed, "Evaluating P line 12"},
-		"the end of a walk is not fair":  {inline(counter+`P == <>(x = 1000)`, live), check.OK, "No walk contained a fair behavior"},
-		"a loop of views is no behavior": {inline(counter+`P == <>(x = 1000) V == x % 2`, live+"VIEW V"), check.OK, "No walk contained"},
-		"a constraint disables nothing":  {inline(counter+`P == <>(x = 9) C == x < 3`, live+"CONSTRAINT C CHECK_DEADLOCK FALSE"), check.OK, "No walk contained"},
+		"the end of a walk is not fair":  {inline(counter+`P == <>(x = 1000)`, live), check.Undecided, "no walk contained a fair behavior"},
+		"a loop of views is no behavior": {inline(counter+`P == <>(x = 1000) V == x % 2`, live+"VIEW V"), check.Undecided, "no walk contained"},
+		"a constraint disables nothing":  {inline(counter+`P == <>(x = 9) C == x < 3`, live+"CONSTRAINT C CHECK_DEADLOCK FALSE"), check.Undecided, "no walk contained"},
 	} {
 		for _, generate := range []bool{false, true} {
 			r, report := simulate(t, c.files, check.SimulateOptions{Traces: 20, Generate: generate})
@@ -49,10 +49,10 @@ func TestSimulationChecksLiveness(t *testing.T) {
 		}
 	}
 	r, _ := simulate(t, flipper(strong, `<>(x = 2)`, ""), check.SimulateOptions{Traces: 20})
-	require.Empty(t, r.Warnings, "a walk that ends in 2 is fair")
+	require.Equal(t, check.OK, r.Verdict, "a walk that ends in 2 is fair")
 }
 
-func TestWalksSkipLivenessThatTheyCannotDecide(t *testing.T) {
+func TestWalksDoNotPassLivenessThatTheyCannotDecide(t *testing.T) {
 	for _, c := range []struct{ next, fair, reason string }{
 		{`x' = IF x = 2 THEN 0 ELSE RandomElement({x, 2})`, "Next", "draws random values"},
 		{`TLCGet("level") < 500 /\ x' = (x + 1) % 3`, "Next", `TLCGet("level")`},
@@ -64,11 +64,11 @@ func TestWalksSkipLivenessThatTheyCannotDecide(t *testing.T) {
 			body += " ASSUME TLCSet(1, 0)"
 		}
 		r, report := simulate(t, inline(body, "SPECIFICATION Spec PROPERTY P"), check.SimulateOptions{Traces: 20})
-		require.Equal(t, check.OK, r.Verdict, report)
+		require.Equal(t, check.Undecided, r.Verdict, report)
 		require.Equal(t, int64(20), r.Simulation.Traces)
-		require.Len(t, r.Warnings, 1)
-		require.Contains(t, r.Warnings[0], "left out on some or all walks")
-		require.Contains(t, r.Warnings[0], c.reason)
+		require.Len(t, r.Unchecked, 1)
+		require.Contains(t, r.Unchecked[0], "on some or all walks")
+		require.Contains(t, r.Unchecked[0], c.reason)
 	}
 }
 

@@ -98,7 +98,7 @@ func TestTemporalReports(t *testing.T) {
 		{weak, `Often(Flip) \/ <>(x = 2)`, "", "No error has been found"}, // TLC refuses this form
 		{weak, `<>(x = "a")`, "", "Evaluating P line 12"},
 		{`WF_x(x' > x)`, `<>(x = 1)`, "", "whether the action of a WF or SF is enabled: it gives x' no value"},
-		{strong, `<>(x = 3)`, "CONSTRAINT Small", "Warning: No behavior is fair"},
+		{strong, `<>(x = 3)`, "CONSTRAINT Small", "Not checked: the temporal properties: no behavior is fair"},
 		{weak, `[]<>(x = 0)`, "CONSTRAINT Small", "stay within the constraints"},
 		{weak, `<>(x = 1)`, "INVARIANT Small", "Invariant Small is violated"},
 	} {

@@ -6,14 +6,17 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/tenet-go/tenet/tla"
+	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/semantic"
 	"github.com/tenet-go/tenet/tla/syntax"
+	"github.com/tenet-go/tenet/tla/trace"
 )
 
 // Exit codes of tenet spec. The exit codes for the results of a check are in
@@ -73,6 +76,41 @@ func (f *libraryFlags) beside(file string) []string {
 	return all
 }
 
+// specModelFlags say how a model is loaded.
+type specModelFlags struct {
+	libraryFlags
+	module     string
+	ignoreJava bool
+	leaveOut   bool
+}
+
+const moduleUsage = "root module, by name or file, if its name differs from the configuration's"
+
+func (f *specModelFlags) register(command *cobra.Command) {
+	f.libraryFlags.register(command)
+	flags := command.Flags()
+	flags.StringVar(&f.module, "module", "", moduleUsage)
+	flags.BoolVar(&f.ignoreJava, "ignore-java", false, ignoreJavaUsage)
+	flags.BoolVar(&f.leaveOut, "leave-out-temporal", false, "skip temporal properties, such as liveness")
+}
+
+const ignoreJavaUsage = "use the TLA+ definitions of a module that has a Java override"
+
+// loadModel loads a configuration and its specification.
+func (f *specModelFlags) loadModel(config string, options ...tla.Option) (*tla.Model, error) {
+	options = append(options, tla.WithLibrary(f.beside(config)...))
+	if f.module != "" {
+		options = append(options, tla.WithModule(filepath.ToSlash(f.module)))
+	}
+	if f.ignoreJava {
+		options = append(options, tla.IgnoreJava())
+	}
+	if f.leaveOut {
+		options = append(options, tla.LeaveOutTemporal())
+	}
+	return tla.Load(disk{}, filepath.ToSlash(config), options...)
+}
+
 func isFolder(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
@@ -86,6 +124,8 @@ func specErrorCode(err error) int {
 	switch {
 	case errors.As(err, &load):
 		return load.Part.ExitCode()
+	case errors.Is(err, trace.ErrAssumption):
+		return check.AssumptionFalse.ExitCode()
 	case errors.As(err, &failed) && failed.Kind != eval.Unsupported:
 		return exitSpecEval
 	case errors.As(err, &mistake):
@@ -94,14 +134,28 @@ func specErrorCode(err error) int {
 	return exitSpecOther
 }
 
-// withoutGoNames returns the text of an error of package tla. Its hints name both
-// a Go option and a flag, and only the flag helps on the command line.
+// optionAndFlag matches a hint of package tla, such as "(WithTemporal, --temporal)".
+var optionAndFlag = regexp.MustCompile(`\([A-Z]\w+, (--[a-z-]+)\)`)
+
+// withFlags rewrites the hints in a text of package tla. They name both a Go option
+// and a flag, and only the flag helps on the command line.
+func withFlags(text string) string {
+	text = strings.ReplaceAll(text, "pass it (WithModule, --module)", "pass it with --module NAME")
+	return optionAndFlag.ReplaceAllString(text, "with $1")
+}
+
+// eachWithFlags applies withFlags to each of some texts.
+func eachWithFlags(texts []string) (rewritten []string) {
+	for _, text := range texts {
+		rewritten = append(rewritten, withFlags(text))
+	}
+	return rewritten
+}
+
+// withoutGoNames returns the text of an error of package tla, with hints for the
+// command line.
 func withoutGoNames(err error) string {
-	text := strings.NewReplacer(
-		"pass it (WithModule, --module)", "pass it with --module NAME",
-		"(WithTemporal, --temporal)", "with --temporal",
-		"(LeaveOutTemporal, --leave-out-temporal)", "with --leave-out-temporal",
-	).Replace(err.Error())
+	text := withFlags(err.Error())
 	if missing, ok := errors.AsType[*semantic.NotFoundError](err); ok {
 		text += fmt.Sprintf("\nput %s.tla beside the root module, or pass its directory with --library", missing.Module)
 	}

@@ -42,7 +42,10 @@ var tlcOptions = map[string]struct {
 	"postCondition": {remedy: "add a POSTCONDITION to the configuration"},
 }
 
-const classPathNote = "modules and Java overrides on that path are not used"
+const classPathNote = "modules on that path are not used"
+
+// endlessWalks is the value of --simulate for TLC's -simulate without a number.
+const endlessWalks = math.MaxInt64
 
 var (
 	singleDash     = regexp.MustCompile(`^-[a-zA-Z]\w`)
@@ -63,6 +66,7 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 		return args, nil
 	}
 	simulates := slices.ContainsFunc(args, simulateOption.MatchString)
+	ignoresJava := slices.Contains(args, "--ignore-java")
 	next := func() (arg string) {
 		if len(args) > 0 {
 			arg, args = args[0], args[1:]
@@ -134,7 +138,7 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 			}
 			add("--seed", strconv.FormatUint(uint64(seed), 10))
 		case name == "simulate", name == "generate":
-			walks := strconv.FormatInt(math.MaxInt64, 10)
+			walks := strconv.FormatInt(endlessWalks, 10)
 			if len(args) > 0 && !strings.HasPrefix(args[0], "-") && (strings.Contains(args[0], "=") || strings.Trim(args[0], "0123456789") == "") {
 				if walks = strings.TrimPrefix(next(), "num="); strings.Contains(walks, "=") || strings.Trim(walks, "0") == "" {
 					return nil, fmt.Errorf("%s %s: expected only num=N, with N above 0", arg, walks)
@@ -157,6 +161,11 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 				value := next()
 				if _, notNumber := strconv.Atoi(value); value == "" || value[0] == '-' && notNumber != nil {
 					return nil, fmt.Errorf("the option %s needs a value", arg)
+				}
+				if option.note == classPathNote && !ignoresJava {
+					if err := refuseOverrides(value); err != nil {
+						return nil, fmt.Errorf("%s: %w", arg, err)
+					}
 				}
 				arg += " " + value
 			}

@@ -53,7 +53,7 @@ func TestSpecCheckTakesTheOptionsOfScripts(t *testing.T) {
 		{"-ea -XX:+UseParallelGC -Dtlc2.TLC.stopAfter=180 -Dtlc2.TLC.ide=Github -cp tla2tools.jar tlc2.TLC -workers auto -tool -config Small",
 			0, "-tool has no effect here: use --json"},
 		{"-jar tla2tools.jar -dumpTrace json t.json -continue -userFile out -config Small", 0, "-dumpTrace json t.json has no effect"},
-		{"-cp tla2tools.jar:classes tlc2.TLC -config Small", 0, "Java overrides on that path are not used"},
+		{"-cp tla2tools.jar:classes tlc2.TLC -config Small", 0, "modules on that path are not used"},
 		{"-generateSpecTE nomonolith -config Small", 0, "-generateSpecTE nomonolith has no effect"},
 		{"-generateSpecTE -config Small", 0, "-generateSpecTE has no effect"},
 		{"-seed -1 -depth 5 -config Small", 0, "-seed -1 has no effect without -simulate"},
@@ -89,7 +89,7 @@ func TestStopAfterIsATimeoutInSeconds(t *testing.T) {
 	require.Equal(t, strings.Fields("spec check --tlc-summary --timeout=90s M.tla"), args)
 }
 
-func TestSpecCommandsWarnOfJavaOverrides(t *testing.T) {
+func TestSpecCommandsRefuseJavaOverrides(t *testing.T) {
 	writeRetry(t)
 	require.NoError(t, os.WriteFile("Retry.class", nil, 0o600))
 	require.NoError(t, os.WriteFile("Outer.tla", []byte("---- MODULE Outer ----\nEXTENDS Retry\n===="), 0o600))
@@ -101,8 +101,11 @@ func TestSpecCommandsWarnOfJavaOverrides(t *testing.T) {
 		"trace --module Retry --spec Small.cfg -",
 	} {
 		code, out, errs := tenet(t, `{"state": {"clock": 0}}`, strings.Fields("spec "+args)...)
-		require.Zero(t, code, "%s: %s%s", args, out, errs)
+		require.Equal(t, exitSpecOther, code, "%s: %s%s", args, out, errs)
 		require.Contains(t, out+errs, "Retry.class is a Java override", args)
+
+		code, out, errs = tenet(t, `{"state": {"clock": 0}}`, strings.Fields("spec "+args+" --ignore-java")...)
+		require.Zero(t, code, "%s: %s%s", args, out, errs)
 	}
 }
 

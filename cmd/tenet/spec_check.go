@@ -6,10 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -18,9 +15,9 @@ import (
 
 	"github.com/tenet-go/tenet/cmd/tenet/internal/specdiagram"
 	"github.com/tenet-go/tenet/internal/check/diagram"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
-	"github.com/tenet-go/tenet/tla/modules"
 	"github.com/tenet-go/tenet/tla/tlc"
 )
 
@@ -37,23 +34,19 @@ const (
 	lncheckFinal   = "final"
 )
 
-const moduleUsage = "root module, by name or file, if its name differs from the configuration's"
-
 var engines = []string{engineGo, engineTLC, engineBoth}
 
 // specCheckFlags are the flags of tenet spec check.
 type specCheckFlags struct {
-	libraryFlags
+	specModelFlags
 	storageFlags
 	engine     string
-	module     string
 	config     string
 	serve      string
 	dump       string
 	dumpStyles []string
 	workers    int
 	noDeadlock bool
-	leaveOut   bool
 	temporal   bool
 	lncheck    string
 	timeout    time.Duration
@@ -77,7 +70,8 @@ func newSpecCheck() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		Short: "Model-check a specification",
 		Long: `Check explores all states of a model. It checks the invariants, action properties, refinements,
-assumptions and postconditions that the configuration names, and checks for deadlock.
+assumptions and postconditions that the configuration names, and checks for deadlock. It exits with 0
+only if it has checked all of them, and otherwise names what is missing.
 
   MODEL.cfg   The root module is MODEL.tla, or --module. A model with liveness properties needs
               --temporal or --leave-out-temporal.
@@ -91,7 +85,7 @@ TLC's options work too: -config, -workers N|auto, -deadlock, -simulate [num=N], 
 Liveness is checked during the search too, and on an interrupt or a --timeout. --simulate checks it
 on each walk.
 
-States that exceed --memory go to disk. A value that is too large for the machine is an error. With
+States that exceed --memory go to disk. Sets and strings cannot, so exceeding it is an error. With
 --checkpoint, a check that is interrupted or killed can be resumed: repeat its command with --recover
 and the directory that it printed.
 
@@ -106,7 +100,7 @@ Exit codes are TLC's, except those marked *:
    11  deadlock                              150  invalid or missing module
    12  invariant violated                    151  the configuration does not match the module
    13  property violated                     255  any other error
-   14  Assert failed                         *16  interrupted, or a limit was reached
+   14  Assert failed                         *16  interrupted, at a limit, or not all checked
    *2  usage or disk error, or no TLC        *17  the engines disagree`,
 		Example: `  tenet spec check spec/raft/RaftRules.tla
   tenet spec check spec/twopc/MCOneTransaction.cfg
@@ -119,12 +113,10 @@ Exit codes are TLC's, except those marked *:
 	flags := command.Flags()
 	f.register(command)
 	flags.StringVar(&f.engine, "engine", engineGo, "model checker: go, tlc or both")
-	flags.StringVar(&f.module, "module", "", moduleUsage)
 	flags.StringVar(&f.config, "config", "", "configuration `file` for MODULE.tla")
 	flags.IntVar(&f.workers, "workers", 0, "number of threads (default: one per processor); with 1, results are reproducible")
 	f.registerStorage(command)
 	flags.BoolVar(&f.noDeadlock, "no-deadlock", false, "do not check for deadlock")
-	flags.BoolVar(&f.leaveOut, "leave-out-temporal", false, "skip temporal properties, such as liveness")
 	flags.BoolVar(&f.temporal, "temporal", false, "check temporal properties too, such as liveness")
 	flags.StringVar(&f.lncheck, "lncheck", "", "`when` to check liveness: default (during the search too) or final (only at its end)")
 	flags.DurationVar(&f.timeout, "timeout", 0, "stop the search or the random walks after this time (0: no limit)")
@@ -219,7 +211,7 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 			return err
 		}
 	}
-	if f.engine == engineTLC || f.engine == engineBoth && r.Outcome != outcomeUndecided && r.Outcome != outcomeSingle {
+	if f.engine == engineTLC || f.engine == engineBoth && r.Outcome != outcomeUndecided && r.Outcome != outcomeSingle && !r.refusedByBoth {
 		o, err := f.checkTLC(command, config, f.earlyInTLC(r))
 		if err != nil {
 			return fmt.Errorf("%w%s", err, nearbyModels(config))
@@ -232,6 +224,7 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 		} else {
 			r.opinion = *o
 			r.Properties, _ = tlc.Properties(config) // TLC has just read this file, or reported an error in it
+			r.leaveUnchecked(f.uncheckedByTLC(config, o)...)
 			r.checkPlusCal(command.Context(), f.rootModule(config))
 		}
 	}
@@ -307,22 +300,16 @@ func (f *specCheckFlags) print(command *cobra.Command, r *specReport) (err error
 // checkGo checks the model with the engine of package tla. Errors in the model
 // are in the report. Other errors are returned.
 func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specReport) error {
-	options := []tla.Option{tla.WithLibrary(f.beside(config)...)}
-	if f.module != "" {
-		options = append(options, tla.WithModule(filepath.ToSlash(f.module)))
-	}
+	var options []tla.Option
 	if f.temporal || f.simulate > 0 && !f.leaveOut {
 		options = append(options, tla.WithTemporal())
 	}
 	if f.simulate > 0 {
 		options = append(options, tla.WithoutSymmetry())
 	}
-	if f.leaveOut {
-		options = append(options, tla.LeaveOutTemporal())
-	}
 	defer f.limitValues()()
 	begin := time.Now()
-	m, warnings, err := f.load(command, filepath.ToSlash(config), options)
+	m, err := f.loadModel(config, options...)
 	if err == nil {
 		if f.noDeadlock {
 			m.Program.CheckDeadlock = false
@@ -335,15 +322,15 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 	var load *tla.LoadError
 	var temporal *tla.TemporalError
 	switch {
-	case f.engine == engineBoth && (errors.As(err, &temporal) || errors.As(err, &load) && load.Part == tla.Support):
+	case f.engine == engineBoth && onlyTLCCanLoad(err):
 		// This mode refuses --leave-out-temporal, since TLC cannot do that.
-		r.single("only TLC: " + strings.TrimSuffix(withoutGoNames(err), ", or leave it out with --leave-out-temporal"))
+		r.single("only TLC: " + leaveOutAdvice.ReplaceAllString(withoutGoNames(err), ""))
 	case errors.As(err, &load), errors.As(err, &temporal):
 		r.Outcome, r.Text, r.ExitCode = outcomeFailed, withoutGoNames(err), specErrorCode(err)
+		_, r.refusedByBoth = errors.AsType[*tla.OverrideError](err)
 	case err != nil:
 		return err
 	default:
-		r.Result.Warnings = append(r.Result.Warnings, warnings...)
 		r.fill(r.Result)
 		for _, name := range slices.Sorted(maps.Keys(m.Spec.Modules)) {
 			if module := m.Spec.Modules[name]; !module.Standard {
@@ -353,20 +340,33 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 		if f.engine == engineBoth && unsupported(r.Result.Err) {
 			r.single("only TLC: " + r.Result.Err.Error())
 		}
-		if cause := context.Cause(command.Context()); cause != nil && r.Outcome == outcomeSampled {
-			r.Outcome, r.ExitCode, r.Text = outcomeUndecided, check.Undecided.ExitCode(), "The walks ended early: "+causeOf(cause).Error()+"."
-		} else if r.Outcome == outcomeSampled && f.timeout > 0 && r.Result.Limit != "" && r.Result.Simulation.Longest <= 1 {
-			// A --timeout is the usual end of a simulation, but not before its first step.
-			r.Outcome, r.ExitCode, r.Text = outcomeUndecided, check.Undecided.ExitCode(), "No walk has taken a step: "+r.Result.Limit+"."
+		if r.Outcome == outcomeUndecided && r.Result.Simulation != nil && r.Result.Limit != "" {
+			r.Text = f.earlyEndOfWalks(command.Context(), r.Result)
 		}
 	}
 	r.Seconds = time.Since(begin).Seconds()
 	return nil
 }
 
+// earlyEndOfWalks explains a simulation that an interrupt or a limit has ended.
+func (f *specCheckFlags) earlyEndOfWalks(ctx context.Context, r *check.Result) string {
+	switch {
+	case ctx.Err() != nil:
+		return "The walks ended early: " + causeOf(context.Cause(ctx)).Error() + "."
+	case r.Simulation.Longest <= 1:
+		return "No walk has taken a step: " + r.Limit + "."
+	case f.simulate == endlessWalks || f.timeout == 0:
+		return "The walks ended early: " + r.Limit + "."
+	}
+	return fmt.Sprintf("Only %s of %s walks were begun: %s.\nAsk for fewer, or pass -simulate without a number to walk until --timeout.",
+		digits.Grouped(r.Simulation.Traces), digits.Grouped(f.simulate), r.Limit)
+}
+
 // search checks a loaded model, or simulates it.
 func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Model) (*check.Result, error) {
-	memory, restore := f.limitMemory(f.temporal && f.simulate == 0 && len(m.Program.Temporal) > 0)
+	ctx, outOfMemory := context.WithCancelCause(command.Context())
+	defer outOfMemory(nil)
+	memory, restore := f.limitMemory(f.temporal && f.simulate == 0 && len(m.Program.Temporal) > 0, outOfMemory)
 	defer restore()
 	line := newStatusLine(command)
 	defer line.end()
@@ -376,11 +376,19 @@ func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Mo
 		out = command.ErrOrStderr()
 	}
 	if f.simulate > 0 {
-		ctx, cancel := f.limited(command.Context())
-		defer cancel()
-		return m.Simulate(ctx, check.SimulateOptions{
-			Traces: f.simulate, Depth: f.depth, Generate: f.generate, Seed: f.seed, Workers: f.workers, Out: out, Progress: progress, Interval: interval,
+		walks := f.simulate
+		if walks == endlessWalks {
+			walks = 0
+		}
+		result, err := m.Simulate(ctx, check.SimulateOptions{
+			Traces: walks, MaxDuration: f.timeout, Depth: f.depth, Generate: f.generate, Seed: f.seed,
+			Workers: f.workers, Out: out, Progress: progress, Interval: interval,
 		})
+		if err == nil && result.Verdict == check.OK && ctx.Err() != nil {
+			// Only --timeout is a regular end of endless walks.
+			result.Verdict = check.Undecided
+		}
+		return result, err
 	}
 	checkpoints, err := f.checkpoints(config)
 	if err != nil {
@@ -396,7 +404,7 @@ func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Mo
 	if err != nil {
 		return nil, err
 	}
-	result, err := m.Check(command.Context(), check.Options{
+	result, err := m.Check(ctx, check.Options{
 		Workers: f.workers, Memory: memory, Dir: f.metadir, Checkpoints: checkpoints, Out: out, Progress: progress, Interval: interval,
 		MaxDuration: f.timeout, LivenessAtEnd: f.lncheck == lncheckFinal, Dump: dump,
 	})
@@ -417,97 +425,4 @@ func (f *specCheckFlags) progress(command *cobra.Command, line *statusLine) (sho
 		at := time.Now().Format(") at 2006-01-02 15:04:05: ")
 		fmt.Fprintln(command.ErrOrStderr(), strings.Replace(p.String(), "): ", at, 1))
 	}, time.Minute
-}
-
-// checkTLC checks the model with TLC.
-func (f *specCheckFlags) checkTLC(command *cobra.Command, config string, earlyLiveness bool) (*opinion, error) {
-	ctx := command.Context()
-	if _, err := os.Stat(config); err != nil {
-		return nil, err
-	}
-	checker, err := tlc.Find(ctx)
-	if err != nil {
-		return nil, err
-	}
-	community, err := os.MkdirTemp("", "tenet-modules-")
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = os.RemoveAll(community) }() // TLC has read them
-	if err := writeModules(community); err != nil {
-		return nil, err
-	}
-	o := tlc.Options{Workers: f.workers, Memory: f.bytes, NoDeadlock: f.noDeadlock, Serve: f.serve, EarlyLiveness: earlyLiveness}
-	if f.engine == engineTLC { // otherwise the engine go has written it
-		o.Dump = f.dump
-	}
-	if !f.quiet && !f.json {
-		o.Out = command.ErrOrStderr()
-	}
-	ctx, cancel := f.limited(ctx)
-	defer cancel()
-	begin := time.Now()
-	result, err := checker.Check(ctx, tlc.Model{Module: f.rootModule(config), Config: config, Libraries: append(f.beside(config), community)}, o)
-	if broken, ok := errors.AsType[*tlc.SpecError](err); ok && f.serve != "" {
-		if v := f.diagnose(config, broken.Text); v != nil {
-			result, err = &tlc.Result{Violation: v}, nil
-		}
-	}
-	return opinionOf(ctx, result, err, time.Since(begin))
-}
-
-// rootModule returns the file of the root module.
-func (f *specCheckFlags) rootModule(config string) string {
-	file := f.module
-	if file == "" {
-		return strings.TrimSuffix(config, ".cfg") + ".tla"
-	}
-	if filepath.Ext(file) != ".tla" {
-		file += ".tla"
-	}
-	if beside := filepath.Join(filepath.Dir(config), file); filepath.Base(file) == file && (isFile(beside) || !isFile(file)) {
-		file = beside
-	}
-	return file
-}
-
-// writeModules writes the community modules to a directory. TLC includes the
-// standard ones.
-func writeModules(folder string) error {
-	files, err := fs.Glob(modules.FS, "*.tla")
-	if err != nil {
-		return err
-	}
-	for _, name := range files {
-		text, err := fs.ReadFile(modules.FS, name)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(folder, name), text, 0o600)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// opinionOf converts the result of TLC. Errors in the model are in the opinion.
-// Other errors are returned.
-func opinionOf(ctx context.Context, result *tlc.Result, err error, took time.Duration) (*opinion, error) {
-	o := &opinion{Seconds: took.Seconds()}
-	var broken *tlc.SpecError
-	switch {
-	case ctx.Err() != nil:
-		o.Outcome, o.Text, o.ExitCode = outcomeUndecided, "The search ended early: "+causeOf(context.Cause(ctx)).Error()+".", check.Undecided.ExitCode()
-		return o, nil
-	case errors.As(err, &broken):
-		o.Outcome, o.Text, o.ExitCode = outcomeFailed, broken.Error(), max(broken.ExitCode, 1)
-		return o, nil
-	case err != nil:
-		return nil, err
-	}
-	o.Outcome, o.Generated, o.Distinct, o.Depth = outcomeHolds, result.Generated, result.Distinct, result.Depth
-	if v := result.Violation; v != nil {
-		o.Outcome, o.Violated, o.Text, o.ExitCode = outcomeViolated, v.Property, v.Text, v.ExitCode
-	}
-	return o, nil
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"runtime"
 	"runtime/debug"
@@ -32,9 +33,10 @@ func machineLimit(machine int64) datum.MemoryLimit {
 	return datum.MemoryLimit{Value: value, Forecast: value, Growth: machine / 8 * 7, Remedy: "make it smaller, or use a machine with more memory"}
 }
 
-// valueLimit returns the limit for the values of a check.
-func (f *storageFlags) valueLimit(machine int64, workers int) datum.MemoryLimit {
-	memory := min(f.bytes, math.MaxInt64/8)
+// valueLimit returns the limit for values, given --memory. That is 0 without the
+// flag.
+func valueLimit(memory, machine int64, workers int) datum.MemoryLimit {
+	memory = min(memory, math.MaxInt64/8)
 	l := machineLimit(machine)
 	if memory > machine { // the user knows better, as with swap space
 		l = machineLimit(memory)
@@ -53,28 +55,43 @@ func (f *storageFlags) valueLimit(machine int64, workers int) datum.MemoryLimit 
 // limitValues limits the memory of TLA+ values, until restore is called. A check
 // needs that before it loads its model, which evaluates constants.
 func (f *specCheckFlags) limitValues() (restore func()) {
-	before := datum.SetMemoryLimit(f.valueLimit(machineMemory(), cmp.Or(f.workers, runtime.GOMAXPROCS(0))))
+	return limitValuesTo(f.bytes, f.threads())
+}
+
+// threads returns the number of workers, or more.
+func (f *specCheckFlags) threads() int { return cmp.Or(f.workers, runtime.GOMAXPROCS(0)) }
+
+// limitValuesTo is limitValues for the given --memory and workers.
+func limitValuesTo(memory int64, workers int) (restore func()) {
+	before := datum.SetMemoryLimit(valueLimit(memory, machineMemory(), workers))
 	return func() { datum.SetMemoryLimit(before) }
 }
 
 // limitValuesByDefault is limitValues for a command without --memory.
-func limitValuesByDefault() (restore func()) {
-	before := datum.SetMemoryLimit(machineLimit(machineMemory()))
-	return func() { datum.SetMemoryLimit(before) }
-}
+func limitValuesByDefault() (restore func()) { return limitValuesTo(0, 0) }
 
 // limitMemory configures the garbage collector for a search, until restore is
-// called. It returns the memory for states.
-func (f *storageFlags) limitMemory(liveness bool) (states int64, restore func()) {
+// called. It returns the memory for states. With --memory, it calls exceeded if the
+// live heap outgrows the states and one evaluation together. That catches what
+// grows slowly, such as a register of TLCSet.
+func (f *specCheckFlags) limitMemory(liveness bool, exceeded func(error)) (states int64, restore func()) {
 	before := debug.SetMemoryLimit(-1) // from GOMEMLIMIT
 	available := min(machineMemory(), before)
-	p := &pacer{liveness: liveness, wanted: before, most: before}
+	p := &pacer{liveness: liveness, wanted: before, most: before, ceiling: math.MaxInt64, exceeded: exceeded}
+	if f.bytes > 0 {
+		values := valueLimit(f.bytes, machineMemory(), f.threads())
+		p.ceiling = min(max(f.bytes, leastValueMemory), math.MaxInt64/8) + values.Growth
+	}
 	switch states = f.bytes; {
 	case states == 0:
 		states, p.wanted, p.most = available/2, available/4*3, available/8*7
 	case states < math.MaxInt64/2:
 		p.wanted = states + states/4 // the additional memory is for evaluation
 		p.most = max(p.wanted, available/8*7)
+	}
+	if f.bytes > 0 {
+		// Only a collection shows the live heap, so one is due soon after the ceiling.
+		p.most = min(p.most, p.ceiling+p.ceiling/8)
 	}
 	debug.SetGCPercent(gcPercent)
 	p.adjust()
@@ -96,6 +113,9 @@ type pacer struct {
 	// The limit of the heap is wanted, unless evaluation needs so much of it that
 	// the collector would run all the time. It never exceeds most.
 	wanted, most int64
+	// exceeded is called if the live heap is larger than ceiling.
+	ceiling  int64
+	exceeded func(error)
 
 	mu      sync.Mutex
 	stopped bool
@@ -115,6 +135,9 @@ func (p *pacer) adjust() {
 	heap := []metrics.Sample{{Name: "/gc/scan/heap:bytes"}, {Name: "/gc/heap/live:bytes"}}
 	metrics.Read(heap)
 	scanned, live := int64(heap[0].Value.Uint64()), int64(heap[1].Value.Uint64())
+	if live > p.ceiling {
+		p.exceeded(fmt.Errorf("values that cannot go to disk need more than %d MiB of memory; keep fewer, or raise --memory", p.ceiling>>20))
+	}
 	garbage := max(leastGarbage, 2*min(scanned, live))
 	debug.SetMemoryLimit(min(max(p.wanted, live+live/16+garbage+runtimeReserve), p.most))
 	if p.liveness {

@@ -46,7 +46,7 @@ func TestValueLimit(t *testing.T) {
 		{storageFlags{bytes: 1}, 64 * mib, 208 * mib},
 		{storageFlags{bytes: 30 * gib}, 16 * gib, 35 * gib},
 	} {
-		l := c.flags.valueLimit(40*gib, 2)
+		l := valueLimit(c.flags.bytes, 40*gib, 2)
 		require.Equal(t, []int64{c.value, c.growth}, []int64{l.Value, l.Growth}, c)
 	}
 }
@@ -67,8 +67,8 @@ func TestWalksWithTemporalPropertiesAndAssumedModes(t *testing.T) {
 		code int
 		want string
 	}{
-		{"Hidden.tla", 0, "cannot check a temporal formula of this form"},
-		{"Hidden.cfg", 0, "was left out"},
+		{"Hidden.tla", 255, "cannot check a temporal formula of this form; or check only safety with --leave-out-temporal"},
+		{"Hidden.cfg --leave-out-temporal", 0, "was left out"},
 		{"Hidden.cfg --temporal", 255, "CANNOT BE CHECKED"},
 		{"Mode.tla", 10, "is false"},
 		{"Mode.tla --generate", 0, "2 random walks"},

@@ -25,11 +25,13 @@ Last == %d
 Down == row < Last /\ row' = row + 1 /\ at' = at
 Right == at.column < Last /\ at' = [kind |-> "moved", column |-> at.column + 1] /\ row' = row
 Spec == row = 0 /\ at = [kind |-> "start", column |-> 0] /\ [][Down \/ Right]_<<row, at>> /\ WF_<<row, at>>(Down \/ Right)
+Typed == row \in Nat
 Ends == <>(row = Last)
 Returns == []<>(row = 0)
 Inside == row + at.column < 2 * Last
 ====`, side-1),
-		"Square.cfg": model, "Ends.cfg": model + "PROPERTY Ends", "Returns.cfg": model + "PROPERTY Returns", "Inside.cfg": model + "INVARIANT Inside",
+		"Square.cfg": model + "INVARIANT Typed", "Ends.cfg": model + "PROPERTY Ends",
+		"Returns.cfg": model + "PROPERTY Returns", "Inside.cfg": model + "INVARIANT Inside",
 	} {
 		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
 	}
@@ -73,7 +75,8 @@ func TestSpecReportKeepsTheCheckpointOfAnUnfinishedSearch(t *testing.T) {
 		kept  bool
 	}{
 		{check.Result{Verdict: check.Undecided, Limit: "interrupted"}, true},
-		{check.Result{Verdict: check.OK, Limit: `TLCSet("exit", TRUE)`}, true},
+		{check.Result{Verdict: check.Undecided, Limit: `TLCSet("exit", TRUE)`}, true},
+		{check.Result{Verdict: check.Undecided, Complete: true, Unchecked: []string{"Live"}}, false},
 		{check.Result{Verdict: check.OK, Complete: true}, false},
 		{check.Result{Verdict: check.Deadlock}, false},
 	} {

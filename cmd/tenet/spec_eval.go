@@ -17,8 +17,7 @@ import (
 
 // specEvalFlags are the flags of tenet spec eval.
 type specEvalFlags struct {
-	libraryFlags
-	module string
+	specModelFlags
 	config string
 }
 
@@ -43,7 +42,8 @@ Exit codes: 0 success, 75 evaluation error, 150 invalid TLA+, 255 unsupported, 2
 	command.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
 		return fmt.Errorf(`%w; put "--" before an expression that begins with a minus sign`, err)
 	})
-	f.register(command)
+	f.libraryFlags.register(command)
+	command.Flags().BoolVar(&f.ignoreJava, "ignore-java", false, ignoreJavaUsage)
 	command.Flags().StringVar(&f.module, "module", "", "evaluate in the context of this module")
 	command.Flags().StringVar(&f.config, "cfg", "", "evaluate in the context of this configuration `file` and its module")
 	command.RunE = func(command *cobra.Command, args []string) error { return f.run(command, args[0]) }
@@ -59,7 +59,6 @@ func (f *specEvalFlags) run(command *cobra.Command, expr string) error {
 	if err != nil {
 		return specFailure(command, err)
 	}
-	warnOfOverrides(command, m)
 	m.Out = command.ErrOrStderr()
 	v, err := m.Evaluate(expr)
 	if err != nil {
@@ -90,11 +89,7 @@ func quoted(expr string, err error) error {
 func (f *specEvalFlags) load() (*tla.Model, error) {
 	switch {
 	case f.config != "":
-		options := []tla.Option{tla.WithLibrary(f.beside(f.config)...), tla.LeaveOutTemporal()}
-		if f.module != "" {
-			options = append(options, tla.WithModule(filepath.ToSlash(f.module)))
-		}
-		return tla.Load(disk{}, filepath.ToSlash(f.config), options...)
+		return f.loadModel(f.config)
 	case f.module != "":
 		spec, err := tla.LoadModule(disk{}, filepath.ToSlash(f.module), f.beside(f.module)...)
 		if err != nil {
@@ -103,12 +98,10 @@ func (f *specEvalFlags) load() (*tla.Model, error) {
 		if len(spec.Root.Constants) > 0 {
 			return nil, &tla.LoadError{Part: tla.Assignment, Err: errors.New("the module has constants: pass a configuration with --cfg")}
 		}
-		m, err := tla.Compile(spec, &config.Config{File: f.module})
-		if err != nil {
-			return nil, err
+		if overrides := tla.JavaOverrides(disk{}, spec, f.beside(f.module)...); len(overrides) > 0 && !f.ignoreJava {
+			return nil, &tla.LoadError{Part: tla.Support, Err: overrides[0]}
 		}
-		m.Overrides = tla.OverrideWarnings(disk{}, spec, f.beside(f.module)...)
-		return m, nil
+		return tla.Compile(spec, &config.Config{File: f.module})
 	}
 	return tla.Calculator()
 }

@@ -23,9 +23,9 @@ func TestSpecCheckAsTLCUsersCallIt(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv(tlc.JarVariable, "none")
 	module := func(name, body string) string {
-		return "---- MODULE " + name + " ----\nEXTENDS Naturals, Sequences, TLC, Json\nVARIABLE n\nInit == n = 0\nNext == n < 3 /\\ n' = n + 1\n" + body + "\n====\n"
+		return "---- MODULE " + name + " ----\nEXTENDS Naturals, Sequences, TLC, Json\nVARIABLE n\nInit == n = 0\nNext == n < 3 /\\ n' = n + 1 Typed == n \\in Nat\n" + body + "\n====\n"
 	}
-	const model = "INIT Init NEXT Next\n"
+	const model = "INIT Init NEXT Next INVARIANT Typed\n"
 	const passing = model + "CHECK_DEADLOCK FALSE\n"
 	for file, text := range map[string]string{
 		"A.tla": module("A", "Ends == <>(n = 3)"), "A.cfg": model, "m/B.cfg": "\ufeff" + passing, "m/Live.cfg": passing + "PROPERTY Ends",
@@ -69,10 +69,10 @@ func TestSpecCheckAsTLCUsersCallIt(t *testing.T) {
 		{"-workers auto2 A.tla", exitUsage, "auto2"},
 		{"-simulate num=00 A.tla", exitUsage, "N above 0"},
 		{"Log.tla", 12, "n = 3"},
-		{"-config T3 T", 0, "HOLDS: Matched"},
+		{"-config T3 T", 0, "HOLDS: Typed, Matched"},
 		{"-config T4 T", 13, "VIOLATION: Matched"},
 		{"P.tla", 151, "has no translation; translate it with: java -cp tla2tools.jar pcal.trans"},
-		{"Q.tla", 0, "warning: Q.tla:6: the PlusCal algorithm has changed"},
+		{"Q.tla", 16, "not checked: Q.tla:6: the PlusCal algorithm has changed"},
 		{"--memory 64MiB Big.tla", 75, "Big.tla:6:15: this value needs more than 64 MiB of memory; make it smaller, or raise --memory"},
 		{"Big.tla", 12, "VIOLATION: Even"},
 		{"m/Bare.tla", 255, "has no configuration"},

@@ -85,6 +85,7 @@ func (f *specProveFlags) inferLemmas(command *cobra.Command, config string, m *t
 		r.Limit = causeOf(context.Cause(ctx)).Error()
 	}
 	if result.Proof != nil {
+		result.Proof.NotProved = eachWithFlags(result.Proof.NotProved)
 		r.Proof = &proofReport{Model: config, Solver: "the prover in Go", Result: result.Proof, Seconds: r.Seconds}
 		if f.Solver != nil {
 			r.Proof.Solver, r.Proof.LeftToGo = filepath.Base(f.Solver.String()), result.Proof.Certified()
@@ -106,11 +107,14 @@ func (r *inferReport) write(w *strings.Builder, verbose bool) int {
 		r.Verdict = "undecided"
 		r.writeUndecided(w)
 		return check.Undecided.ExitCode()
-	case !r.Proof.Proved:
+	case !r.Proof.Inductive:
 		r.Verdict = "not proved"
 		return r.Proof.write(w, verbose)
 	}
 	r.Verdict = "proved"
+	if !r.Proof.Proved {
+		r.Verdict = "undecided" // the model claims more than its invariants
+	}
 	r.writeLemmas(w)
 	code := r.Proof.write(w, verbose)
 	r.writeEffort(w)

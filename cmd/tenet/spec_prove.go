@@ -26,9 +26,9 @@ const exitNotProved = 18
 
 // specProveFlags are the flags of tenet spec prove.
 type specProveFlags struct {
-	libraryFlags
+	specModelFlags
 	smt.Options
-	solver, module, scripts     string
+	solver, scripts             string
 	save, weaken, verbose, json bool
 
 	infer inferFlags
@@ -45,7 +45,10 @@ action preserves it. It also shows that the spec is well-defined: that no functi
 its domain, for example. The proof covers all constant values that satisfy the ASSUMEs. The values in
 the configuration are used for a preliminary test on reachable states, in which every action must be
 taken, and the prover's translation must allow the steps of the model checker. The report names what
-the test cannot evaluate, anything else that the proof assumes, and the THEOREMs that it does not cover.
+the test cannot evaluate, and anything else that the proof assumes.
+
+A liveness property or a THEOREM that the proof does not cover leaves it undecided, unless you pass
+--leave-out-temporal or --skip-theorems.
 
 Types come from the ASSUMEs and from invariants such as TypeOK. docs/check/proofs.md is the guide.
 
@@ -64,9 +67,9 @@ model or on a reachable state has the same exit code as in tenet spec check.`,
 	flags := command.Flags()
 	f.register(command)
 	flags.StringVar(&f.solver, "solver", "", "z3, cvc5, the path of one of them, or go")
-	flags.StringVar(&f.module, "module", "", moduleUsage)
 	flags.StringVar(&f.Only, "only", "", "try only the obligations whose names contain this text")
 	flags.BoolVar(&f.NoTest, "no-test", false, "skip the test on reachable states")
+	flags.BoolVar(&f.SkipTheorems, "skip-theorems", false, "skip the THEOREMs that the obligations do not cover")
 	flags.BoolVar(&f.weaken, "weaken", false, "after the proof, drop each guard in turn, and expect the proof to fail")
 	flags.BoolVar(&f.save, "save", false, "prove with --solver go, and write the certificates to MODEL.cert")
 	flags.StringVar(&f.scripts, "scripts", "", "write each obligation in SMT-LIB to this directory")
@@ -116,15 +119,11 @@ func (f *specProveFlags) run(command *cobra.Command, config string) error {
 	if err := f.prepare(config); err != nil {
 		return err
 	}
-	options := []tla.Option{tla.WithLibrary(f.beside(config)...), tla.LeaveOutTemporal()}
-	if f.module != "" {
-		options = append(options, tla.WithModule(filepath.ToSlash(f.module)))
-	}
-	m, err := tla.Load(disk{}, filepath.ToSlash(config), options...)
+	defer limitValuesByDefault()()
+	m, err := f.loadModel(config)
 	if err != nil {
 		return specFailure(command, err)
 	}
-	warnOfOverrides(command, m)
 	if f.infer.enabled {
 		return f.runInfer(command, config, m)
 	}
@@ -170,8 +169,11 @@ func (f *specProveFlags) prove(command *cobra.Command, config string, m *tla.Mod
 		}
 	}
 	r.Result, err = smt.Prove(ctx, m, proof)
+	if r.Result != nil {
+		r.NotProved = eachWithFlags(r.NotProved)
+	}
 	r.Interrupted = err != nil && ctx.Err() != nil
-	if err == nil && f.weaken && r.Proved {
+	if err == nil && f.weaken && r.Inductive {
 		weak := f.Options
 		if f.solver == "" { // the prover in Go finds that a proof fails much sooner
 			weak.Solver = nil
@@ -201,7 +203,7 @@ func (f *specProveFlags) report(out io.Writer, r *proofReport) (code int, err er
 // writeCertificates saves a whole proof. After an interrupt it saves the new
 // certificates with the old ones, so that the next run goes on from there.
 func (f *specProveFlags) writeCertificates(r *proofReport) error {
-	if !f.save || !r.Proved && !r.Interrupted {
+	if !f.save || !r.Inductive && !r.Interrupted {
 		return nil
 	}
 	all := &smt.Result{Obligations: slices.Clone(r.Obligations)}

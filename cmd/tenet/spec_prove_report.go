@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -49,13 +50,18 @@ func (r *proofReport) write(w *strings.Builder, verbose bool) int {
 	for _, claim := range r.NotProved {
 		fmt.Fprintf(w, "Not proved: %s.\n", claim)
 	}
+	writeIfAny(w, "Left out on request: %s.", r.LeftOut)
 	fmt.Fprintf(w, "Lemmas: %d. Actions: %d. Obligations: %d proved, %d unchanged, %d failed, %d undecided; %d outside the decidable fragment.\n",
 		r.Lemmas, r.Actions, r.Count(smt.Proved), r.Count(smt.Unchanged), r.Count(smt.Failed), r.Count(smt.Undecided), outside)
 	r.writeBasis(w)
 	for _, x := range r.Weakened {
 		outcome := fmt.Sprintf("%s: %s", x.Status, x.Obligation)
-		if x.Status == smt.Proved {
+		switch {
+		case x.Status == smt.Proved:
 			outcome, code = "NOT NEEDED: the proof passes", exitNotProved
+		case x.OutOfTime:
+			outcome = "UNDECIDED: no prover has finished " + x.Obligation + "; raise --attempt-timeout, or try another --solver"
+			code = cmp.Or(code, check.Undecided.ExitCode())
 		}
 		fmt.Fprintf(w, "%s without %s (%s)\n    %s\n", x.Definition, x.Text, x.Place, outcome)
 	}
@@ -68,10 +74,10 @@ func (r *proofReport) verdict() (text string, code int) {
 		return "not proved", exitNotProved
 	case r.Count(smt.Undecided) > 0:
 		return "undecided", check.Undecided.ExitCode()
-	case !r.Proved:
+	case !r.Inductive: // --only asks for no more
 		return "only a part was tried, which holds", 0
-	case len(r.NotProved) > 0:
-		return "the invariants are proved for any size, but not all that the spec claims", 0
+	case !r.Proved:
+		return "undecided: the invariants are proved for any size, but not all that the spec claims", check.Undecided.ExitCode()
 	case len(r.Assumed) > 0:
 		return "proved for any size, with the assumptions below", 0
 	}

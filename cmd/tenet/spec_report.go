@@ -21,7 +21,7 @@ const (
 	outcomeHolds     = "holds"
 	outcomeViolated  = "violated"
 	outcomeFailed    = "failed"    // it cannot be checked
-	outcomeUndecided = "undecided" // the search ended early and had found no error
+	outcomeUndecided = "undecided" // no error was found, but the search ended early or has not checked all
 	outcomeSampled   = "sampled"   // random walks found no error
 	outcomeDisagree  = "disagree"
 	outcomeSingle    = "single" // both engines should check it, but only one can
@@ -34,7 +34,10 @@ type specReport struct {
 	Properties []string `json:"properties"`
 	// opinion is the result of the engine, or of the engine go if there are two.
 	opinion
-	Warnings []string `json:"warnings,omitempty"`
+	// Unchecked describes what the model asks for and was not checked. It makes
+	// the outcome undecided.
+	Unchecked []string `json:"unchecked,omitempty"`
+	Warnings  []string `json:"warnings,omitempty"`
 	// TLC is the result of TLC if there are two engines, and Differences lists
 	// the differences.
 	TLC         *opinion `json:"tlc,omitempty"`
@@ -51,6 +54,8 @@ type specReport struct {
 	beyondTLC []string   // keywords of the configuration that TLC 2.18 does not have
 	obsolete  bool       // the check has a verdict, and a checkpoint that it no longer needs
 	printed   bool
+	// refusedByBoth says that the model has a Java override that neither engine loads.
+	refusedByBoth bool
 }
 
 // opinion is the result of one engine for a model.
@@ -63,13 +68,17 @@ type opinion struct {
 	Violated  string  `json:"violated,omitempty"`
 	Text      string  `json:"text,omitempty"`
 	Seconds   float64 `json:"seconds"`
+
+	liveness bool // TLC has checked properties about whole behaviors
 }
 
 // fill copies the result of the engine go to the report.
 func (r *specReport) fill(found *check.Result) {
 	r.Generated, r.Distinct, r.Depth = found.Stats.Generated, found.Stats.Distinct, int64(found.Stats.Depth)
 	r.ExitCode, r.Warnings = found.Verdict.ExitCode(), found.Warnings
-	unfinished := found.Verdict == check.Undecided || found.Verdict == check.OK && !found.Complete
+	found.Unchecked = eachWithFlags(found.Unchecked)
+	r.Unchecked = found.Unchecked
+	unfinished := found.Verdict == check.Undecided && !found.Complete
 	if found.Checkpoint != "" && !unfinished {
 		r.obsolete, found.Checkpoint = true, ""
 	}
@@ -79,12 +88,12 @@ func (r *specReport) fill(found *check.Result) {
 		if found.Simulation != nil {
 			r.Outcome = outcomeSampled
 		}
-		if found.Simulation != nil || found.Complete {
-			return
-		}
-		r.Outcome, r.ExitCode = outcomeUndecided, check.Undecided.ExitCode() // after TLCSet("exit", TRUE)
+		return
 	case check.Undecided:
 		r.Outcome = outcomeUndecided
+		if found.Limit == "" && len(found.Unchecked) > 0 {
+			return
+		}
 	case check.SpecFailed, check.InvariantFailed:
 		r.Outcome = outcomeFailed
 	default:
@@ -94,10 +103,28 @@ func (r *specReport) fill(found *check.Result) {
 		}
 	}
 	quiet := *found
-	quiet.Warnings = nil // they are printed separately
+	quiet.Warnings, quiet.Unchecked = nil, nil // they are printed separately
 	var text strings.Builder
 	if err := check.Report(&text, &quiet); err == nil { // a Builder returns no errors
 		r.Text = strings.TrimSpace(text.String())
+	}
+}
+
+// leaveUnchecked notes claims that the check has not covered, so that it does not
+// pass. Beside an error they are only warnings.
+func (r *specReport) leaveUnchecked(claims ...string) {
+	for _, claim := range eachWithFlags(claims) {
+		switch {
+		case slices.Contains(r.Unchecked, claim) || slices.Contains(r.Warnings, claim):
+		case r.Outcome == outcomeHolds || r.Outcome == outcomeSampled || len(r.Unchecked) > 0:
+			r.Outcome, r.ExitCode = outcomeUndecided, check.Undecided.ExitCode()
+			r.Unchecked = append(r.Unchecked, claim)
+		default:
+			r.Warnings = append(r.Warnings, claim)
+		}
+	}
+	if r.Result != nil && len(r.Unchecked) > 0 {
+		r.Result.Verdict, r.Result.Unchecked = check.Undecided, r.Unchecked
 	}
 }
 
@@ -117,7 +144,7 @@ func (r *specReport) mayHaveBothErrors(o *opinion) bool {
 	return o.Outcome == outcomeViolated || cannotEvaluate
 }
 
-// checkPlusCal adds a warning if the PlusCal translation in a module is missing or
+// checkPlusCal notes if the PlusCal translation in a module is missing, edited or
 // stale. If TLC is installed, it compares the translation with a new one.
 func (r *specReport) checkPlusCal(ctx context.Context, file string) {
 	text, _ := os.ReadFile(file) // the engine has reported any error
@@ -125,17 +152,20 @@ func (r *specReport) checkPlusCal(ctx context.Context, file string) {
 	if m == nil {
 		return
 	}
-	problem := m.Problem()
+	problem, stale := m.Problem(), m.Stale()
 	if problem == "" && m.Comparable() {
 		if translator := tlc.Installed(); translator == nil {
 			problem = m.Uncertain("Java or TLC is not installed")
 		} else if fresh, err := translator.Translate(ctx, file); err == nil {
 			problem = m.Compare(fresh)
+			stale = problem != ""
 		} else {
 			problem = m.Uncertain(err.Error())
 		}
 	}
-	if problem != "" && !slices.Contains(r.Warnings, problem) {
+	if stale {
+		r.leaveUnchecked(problem)
+	} else if problem != "" && !slices.Contains(r.Warnings, problem) {
 		r.Warnings = append(r.Warnings, problem)
 	}
 }
@@ -185,6 +215,9 @@ func (r *specReport) write(w io.Writer, coverage bool) error {
 	case r.Outcome != outcomeSingle:
 		r.writeOne(&b)
 	}
+	for _, claim := range r.Unchecked {
+		fmt.Fprintf(&b, "  not checked: %s\n", claim)
+	}
 	writeWarnings(&b, r.Warnings, coverage)
 	if coverage && r.Result != nil {
 		if err := check.ReportCoverage(&b, r.Result); err != nil {
@@ -230,6 +263,9 @@ func (r *specReport) headline() string {
 	case outcomeFailed:
 		return "CANNOT BE CHECKED"
 	}
+	if len(r.Unchecked) > 0 {
+		return "UNDECIDED: no error was found, but not all was checked"
+	}
 	return "UNDECIDED"
 }
 
@@ -237,7 +273,7 @@ func (r *specReport) writeOne(b *strings.Builder) {
 	switch {
 	case r.Text != "":
 		fmt.Fprintln(b, r.Text)
-	case r.Outcome == outcomeSampled:
+	case r.Result != nil && r.Result.Simulation != nil:
 		fmt.Fprintf(b, "  %s states generated, %.1f s\n", digits.Grouped(r.Generated), r.Seconds)
 	default:
 		fmt.Fprintf(b, "  %s\n", r.opinion.figures())

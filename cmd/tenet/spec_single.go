@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/modules"
@@ -16,6 +17,23 @@ import (
 func (r *specReport) single(why string) {
 	r.Outcome, r.ExitCode, r.Why = outcomeSingle, exitSpecOther, why
 }
+
+// onlyTLCCanLoad reports whether a model has failed to load because it needs a
+// feature of TLC.
+func onlyTLCCanLoad(err error) bool {
+	if override, ok := errors.AsType[*tla.OverrideError](err); ok {
+		return override.Loadable
+	}
+	if load, ok := errors.AsType[*tla.LoadError](err); ok {
+		return load.Part == tla.Support
+	}
+	_, temporal := errors.AsType[*tla.TemporalError](err)
+	return temporal
+}
+
+// leaveOutAdvice matches the remedy at the end of an error that works only with the
+// engine go.
+var leaveOutAdvice = regexp.MustCompile(`[,;] or [^,;]* with --(leave-out-temporal|ignore-java)$`)
 
 // unsupported reports whether an evaluation failed because the engine go does
 // not support a feature.
@@ -33,6 +51,9 @@ func unnamed(p *eval.Program) string {
 	}
 	if len(p.Assumptions) > 0 {
 		all = append(all, "assumptions")
+	}
+	if len(all) == 0 && p.HasAssertions() {
+		all = append(all, "Asserts")
 	}
 	if len(all) == 0 {
 		return "the configuration names nothing to check"

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -24,9 +23,8 @@ import (
 
 // specTraceFlags are the flags of tenet spec trace.
 type specTraceFlags struct {
-	libraryFlags
+	specModelFlags
 	spec     string
-	module   string
 	hidden   int
 	most     int
 	states   int
@@ -45,8 +43,8 @@ func newSpecTrace() *cobra.Command {
 		Args:  cobra.MinimumNArgs(1),
 		Short: "Validate a recorded trace against a specification",
 		Long: `Trace checks that some behavior of the specification matches a recorded trace and satisfies the
-model's invariants. The trace has one JSON object per line, with the state after each event. "-"
-reads standard input.
+model's ASSUMEs, invariants and safety properties. The trace has one JSON object per line, with the
+state after each event. "-" reads standard input.
 
   {"action": "HandlePrepare", "state": {"x": 1, "log": [], "acked": {"#set": [1, 2]}}}
 
@@ -59,8 +57,9 @@ The Go package tla/record writes a recording instead: one file for each process,
 Pass its files or their directory. A recording matches if some order of its events that the clocks
 allow is a behavior of the specification. docs/check/conformance.md describes recordings.
 
-Exit codes: 0 the trace matches, 1 it does not, 2 usage error or invalid trace file, 16 interrupted
-or undecided at a limit, 75 evaluation error, 150, 151 or 255 the model cannot be loaded.`,
+Exit codes: 0 the trace matches and all was checked, 1 it does not match, 2 usage error or invalid
+trace file, 10 an ASSUME is false, 16 interrupted, at a limit, or the model claims more than was
+checked, 75 evaluation error, 150, 151 or 255 the model cannot be loaded.`,
 		Example: `  tenet spec trace --spec spec/twopc/MCOneParticipant.cfg trace.ndjson
   tenet spec trace --spec Queue.cfg --hidden 2 --stutters Tick trace.ndjson
   tenet spec trace --spec Raft.cfg recording/`,
@@ -68,13 +67,12 @@ or undecided at a limit, 75 evaluation error, 150, 151 or 255 the model cannot b
 	flags := command.Flags()
 	f.register(command)
 	flags.StringVar(&f.spec, "spec", "", "configuration `file` of the specification")
-	flags.StringVar(&f.module, "module", "", moduleUsage)
 	flags.IntVar(&f.hidden, "hidden", 0, "maximum number of unlogged steps before each event")
 	flags.IntVar(&f.most, "max-candidates", 0, "maximum number of candidate states per event (default 100,000)")
 	flags.IntVar(&f.states, "max-states", 0, "maximum number of states to search in a recording (default 1,000,000 plus 10 per event)")
 	flags.StringSliceVar(&f.stutters, "stutters", nil, "actions that may leave the state unchanged, regardless of the specification")
 	flags.StringVar(&f.memory, "memory", "4GiB", "memory limit, such as 500MB or 8GiB (0: none)")
-	flags.BoolVar(&f.skip, "skip-invariants", false, "accept a behavior that violates the model's invariants")
+	flags.BoolVar(&f.skip, "skip-invariants", false, "check only that the trace matches: skip the model's ASSUMEs, invariants and properties")
 	flags.BoolVar(&f.behavior, "behavior", false, "print the matching behavior")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON, with the behavior")
 	f.page.register(command, "a rejected trace")
@@ -86,7 +84,7 @@ or undecided at a limit, 75 evaluation error, 150, 151 or 255 the model cannot b
 type traceReport struct {
 	Trace      string         `json:"trace"`
 	Spec       string         `json:"spec"`
-	Outcome    string         `json:"outcome"` // holds, violated
+	Outcome    string         `json:"outcome"` // holds, violated, undecided
 	Events     int            `json:"events"`
 	Candidates int            `json:"candidates"`     // number of possible states of the specification at the end
 	Most       int            `json:"mostCandidates"` // greatest number of possible states on the way
@@ -97,13 +95,16 @@ type traceReport struct {
 
 	Invariant  string   `json:"invariant,omitempty"`  // that is violated
 	Invariants []string `json:"invariants,omitempty"` // that were checked
-	Unchecked  []string `json:"unchecked,omitempty"`  // invariants and properties, with the reasons
+	Properties []string `json:"properties,omitempty"` // of steps and of the initial state, that were checked
+	Unchecked  []string `json:"unchecked,omitempty"`  // the model's other claims, with the reasons
 
 	// Only for a recording:
 	Processes int             `json:"processes,omitempty"`
 	States    int             `json:"states,omitempty"`    // that the search visited
 	Truncated []string        `json:"truncated,omitempty"` // incomplete lines that were skipped
 	Blocked   []trace.Blocked `json:"blocked,omitempty"`   // events that cannot follow the longest order
+
+	exitCode int
 }
 
 // behaviorStep is a state of a behavior that matches the trace.
@@ -126,19 +127,18 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 	if f.states < 0 {
 		return fmt.Errorf("--max-states %d: expected 0 or more", f.states)
 	}
-	defer limitValuesByDefault()()
-	options := []tla.Option{tla.WithLibrary(f.beside(f.spec)...)}
-	if f.module != "" {
-		options = append(options, tla.WithModule(filepath.ToSlash(f.module)))
-	}
-	m, err := tla.Load(disk{}, filepath.ToSlash(f.spec), options...)
-	if err != nil {
-		return specFailure(command, err)
-	}
-	warnOfOverrides(command, m)
 	memory, err := (&limitFlags{memory: f.memory}).bytes()
 	if err != nil {
 		return err
+	}
+	if command.Flags().Changed("memory") {
+		defer limitValuesTo(memory, 1)()
+	} else {
+		defer limitValuesByDefault()()
+	}
+	m, err := f.loadModel(f.spec)
+	if err != nil {
+		return specFailure(command, err)
 	}
 	ctx, stop := limit(command.Context(), linearizability.Options{Memory: memory})
 	defer stop()
@@ -158,7 +158,9 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 	begin := time.Now()
 	found, err := m.CheckTrace(ctx, in, f.options())
 	var line *trace.LineError
+	var unchecked *trace.UncheckedError
 	switch {
+	case errors.As(err, &unchecked): // the report lists it
 	case errors.As(err, &line), errors.Is(err, trace.ErrEmpty):
 		return fmt.Errorf("%s: %w", file, err)
 	case errors.Is(err, trace.ErrTooManyCandidates), err != nil && ctx.Err() != nil:
@@ -166,7 +168,7 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 	case err != nil:
 		return specFailure(command, fmt.Errorf("%s: %w", file, err))
 	}
-	r := f.report(file, found)
+	r := f.report(file, found, unchecked)
 	r.Seconds = time.Since(begin).Seconds()
 	return cmp.Or(f.print(command.OutOrStdout(), r), f.draw(command, file, m, found))
 }
@@ -196,13 +198,21 @@ func (f *specTraceFlags) draw(command *cobra.Command, title string, m *tla.Model
 	return f.page.write(command, func() *diagram.Diagram { return specdiagram.OfRejection(title, m.Program, found) })
 }
 
-func (f *specTraceFlags) report(file string, found *trace.Result) *traceReport {
+// report describes a result. unchecked is nil if the check has covered the model.
+func (f *specTraceFlags) report(file string, found *trace.Result, unchecked *trace.UncheckedError) *traceReport {
 	r := &traceReport{Trace: file, Spec: f.spec, Outcome: outcomeHolds, Events: found.Events, Candidates: found.Candidates, Most: found.Most}
 	if found.Failure != nil {
 		r.Outcome, r.Line, r.Why = outcomeViolated, found.Failure.Line, found.Failure.Error()
 		r.Blocked, r.Invariant = found.Failure.Blocked, found.Failure.Invariant
+		r.exitCode = exitViolated
 	}
-	r.Invariants, r.Unchecked = found.Invariants, found.Unchecked
+	if unchecked != nil {
+		r.Outcome, r.exitCode = outcomeUndecided, check.Undecided.ExitCode()
+		if unchecked.Err != nil {
+			r.exitCode = exitSpecEval
+		}
+	}
+	r.Invariants, r.Properties, r.Unchecked = found.Invariants, found.Properties, eachWithFlags(found.Unchecked)
 	if !f.json && !f.behavior {
 		return r
 	}
@@ -223,7 +233,10 @@ func (f *specTraceFlags) print(w io.Writer, r *traceReport) error {
 	} else {
 		_, err = io.WriteString(w, r.text(f.behavior))
 	}
-	return errors.Join(err, outcomeCode(r.Outcome))
+	if r.exitCode != 0 {
+		return errors.Join(err, exitCode(r.exitCode))
+	}
+	return err
 }
 
 func (r *traceReport) text(behavior bool) string {
@@ -234,6 +247,8 @@ func (r *traceReport) text(behavior bool) string {
 	switch {
 	case r.Outcome == outcomeViolated:
 		fmt.Fprintf(&b, "%s: VIOLATION: %s\n", r.Trace, r.Why)
+	case r.Outcome == outcomeUndecided:
+		fmt.Fprintf(&b, "%s: UNDECIDED: the spec allows its %s, but not all of %s was checked\n", r.Trace, counted(r.Events, "event"), r.Spec)
 	case r.Processes > 0:
 		fmt.Fprintf(&b, "%s: FITS %s: %s in %s, %s searched, %.1f s\n", r.Trace, r.Spec,
 			counted(r.Events, "event"), counted(r.Processes, "file"), counted(r.States, "state"), r.Seconds)
@@ -241,8 +256,11 @@ func (r *traceReport) text(behavior bool) string {
 		fmt.Fprintf(&b, "%s: FITS %s: %s, %s at the end, at most %s at any event, %.1f s\n", r.Trace, r.Spec,
 			counted(r.Events, "event"), counted(r.Candidates, "possible state"), digits.Grouped(r.Most), r.Seconds)
 	}
-	if r.Outcome == outcomeHolds && len(r.Invariants) > 0 {
+	if r.Outcome != outcomeViolated && len(r.Invariants) > 0 {
 		fmt.Fprintf(&b, "invariants that hold: %s\n", strings.Join(r.Invariants, ", "))
+	}
+	if r.Outcome != outcomeViolated && len(r.Properties) > 0 {
+		fmt.Fprintf(&b, "safety properties that hold: %s\n", strings.Join(r.Properties, ", "))
 	}
 	for _, line := range r.Unchecked {
 		fmt.Fprintf(&b, "not checked: %s\n", line)

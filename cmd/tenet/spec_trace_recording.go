@@ -58,7 +58,9 @@ func (f *specTraceFlags) runRecording(command *cobra.Command, m *tla.Model, path
 	}
 	var malformed *trace.RecordingError
 	var unreadable *fs.PathError
+	var unchecked *trace.UncheckedError
 	switch {
+	case errors.As(err, &unchecked): // the report lists it
 	case errors.As(err, &malformed), errors.As(err, &unreadable):
 		return err
 	case errors.Is(err, trace.ErrEmpty):
@@ -68,7 +70,7 @@ func (f *specTraceFlags) runRecording(command *cobra.Command, m *tla.Model, path
 	case err != nil:
 		return specFailure(command, err)
 	}
-	r := f.report(name, found)
+	r := f.report(name, found, unchecked)
 	r.Processes, r.States, r.Truncated, r.Seconds = recording.Processes, found.States, recording.Truncated, time.Since(begin).Seconds()
 	return cmp.Or(f.print(command.OutOrStdout(), r), f.draw(command, name, m, found))
 }

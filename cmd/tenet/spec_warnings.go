@@ -6,10 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/spf13/cobra"
-
-	"github.com/tenet-go/tenet/tla"
 )
 
 // maxWarnings is the number of warnings that are printed one by one. A small model
@@ -20,14 +16,6 @@ var (
 	neverEnabled = regexp.MustCompile(`^The action (\S+) .* is never enabled\.$`)
 	vacuous      = regexp.MustCompile(`^(\S+) holds vacuously: `)
 )
-
-// warnOfOverrides prints the warnings about Java overrides, for a command whose
-// result has no warnings of a check.
-func warnOfOverrides(command *cobra.Command, m *tla.Model) {
-	for _, warning := range m.Overrides {
-		warn(command, "%s", warning)
-	}
-}
 
 // writeWarnings prints the warnings of a check. Unless inFull is set, many warnings
 // about unused actions and vacuous properties become two lists of names.

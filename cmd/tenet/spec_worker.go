@@ -56,7 +56,8 @@ var printedState = regexp.MustCompile(`(?m)^(?:State \d+: <.*|.*the initial stat
 // engine evaluates the properties on them.
 // If it finds no violation, the command exits with 255.
 func (f *specCheckFlags) diagnose(config, output string) *tlc.Violation {
-	m, err := tla.Load(disk{}, filepath.ToSlash(config), tla.WithLibrary(f.beside(config)...), tla.WithModule(filepath.ToSlash(f.rootModule(config))))
+	m, err := tla.Load(disk{}, filepath.ToSlash(config), tla.IgnoreJava(),
+		tla.WithLibrary(f.beside(config)...), tla.WithModule(filepath.ToSlash(f.rootModule(config))))
 	if err != nil {
 		return nil
 	}

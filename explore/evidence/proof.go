@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/smt"
 )
@@ -67,12 +66,15 @@ func (c *climb) proof(ctx context.Context, name string, o smt.Options) {
 				r.Details += fmt.Sprintf("%s: %s\n", x.Status, x.Name)
 			}
 		}
+		for _, claim := range result.NotProved {
+			r.Details += fmt.Sprintf("not proved: %s\n", claim)
+		}
 	}
 	c.add(begin, r)
 }
 
 func (s *Specification) prove(ctx context.Context, name string, o smt.Options) (*smt.Result, error) {
-	model, err := s.load(name, tla.LeaveOutTemporal())
+	model, err := s.load(name)
 	if err != nil {
 		return nil, err
 	}

@@ -1,10 +1,10 @@
 package evidence
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
-	"slices"
 	"strings"
 	"time"
 
@@ -130,14 +130,8 @@ func (c *climb) checkSpecification(ctx context.Context, model *tla.Model, o chec
 		return 0
 	}
 	s := result.Stats
-	if result.Verdict == check.OK && !result.Complete { // after TLCSet("exit", TRUE)
-		result.Verdict = check.Undecided
-	}
 	switch result.Verdict {
 	case check.OK:
-		if slices.Contains(result.Warnings, check.NoFairBehavior) {
-			r.Outcome, r.Details = Undecided, check.NoFairBehavior
-		}
 		checked := model.Checked()
 		r.Result = fmt.Sprintf("%s states, %s generated; %d properties", digits.Grouped(s.Distinct), digits.Grouped(s.Generated), len(checked))
 		r.Figures = Figures{
@@ -145,7 +139,8 @@ func (c *climb) checkSpecification(ctx context.Context, model *tla.Model, o chec
 		}
 		return s.Generated
 	case check.Undecided:
-		r.Outcome, r.Result = Undecided, fmt.Sprintf("%s, after %s states", result.Limit, digits.Grouped(s.Distinct))
+		r.Outcome, r.Result = Undecided, fmt.Sprintf("%s, after %s states", cmp.Or(result.Limit, "not all was checked"), digits.Grouped(s.Distinct))
+		r.Details = strings.Join(result.Unchecked, "\n")
 		return s.Generated
 	case check.SpecFailed, check.InvariantFailed:
 		r.Outcome, r.Result = Undecided, "the spec cannot be evaluated"

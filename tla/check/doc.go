@@ -21,6 +21,10 @@
 //     search that found no error. One that is beyond the engine's limits is
 //     [SpecFailed], not a violation.
 //
+// Unlike TLC, a run passes only if it has checked all that the model asks for, and
+// if that is more than nothing. Otherwise its verdict is [Undecided], and
+// Result.Unchecked says what is missing: see unchecked.go.
+//
 // Counterexamples are as short as possible. With one worker the search is a
 // queue, as in TLC with -workers 1, and all its results depend only on the
 // specification. With several workers this is still true of the counts of a

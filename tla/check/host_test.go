@@ -138,7 +138,7 @@ func TestExitEndsTheSearch(t *testing.T) {
 	asked := false
 	y.Postcondition = y.formula("Asked", func(_, _ eval.State) bool { asked = true; return true })
 	r := run(t, y, check.Options{Workers: 1})
-	require.Equal(t, check.OK, r.Verdict)
+	require.Equal(t, check.Undecided, r.Verdict)
 	require.False(t, r.Complete)
 	require.Equal(t, `TLCSet("exit", TRUE)`, r.Limit)
 	require.True(t, asked)

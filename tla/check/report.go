@@ -25,10 +25,13 @@ func Report(w io.Writer, r *Result) error {
 	for _, warning := range r.Warnings {
 		fmt.Fprintln(out, "Warning:", warning)
 	}
+	for _, claim := range r.Unchecked {
+		fmt.Fprintf(out, "Not checked: %s.\n", claim)
+	}
 	if r.Limit != "" {
 		fmt.Fprintf(out, "The search ended early: %s.\n", r.Limit)
 	}
-	if r.Checkpoint != "" && (r.Verdict == Undecided || r.Verdict == OK && !r.Complete) {
+	if r.Checkpoint != "" && r.Verdict == Undecided && !r.Complete {
 		fmt.Fprintf(out, "To resume it, repeat the command with --recover %s\n", r.Checkpoint)
 	}
 	if s := r.Simulation; s != nil {

@@ -38,8 +38,12 @@ type Result struct {
 
 	Stats   Stats         `json:"stats"`
 	Actions []ActionStats `json:"actions,omitempty"`
+	// Unchecked describes what the model asks for and the run has not checked,
+	// each with a remedy. It is set only if the run has found no error, and would
+	// have passed otherwise. The verdict is then Undecided.
+	Unchecked []string `json:"unchecked,omitempty"`
 	// Warnings name the parts of the model that a complete search checked in
-	// vain, and the parts that were not checked.
+	// vain, and the parts that were left out on request.
 	Warnings []string `json:"warnings,omitempty"`
 	// Collision is set for complete searches.
 	Collision *Collision `json:"collision,omitempty"`

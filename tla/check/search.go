@@ -85,7 +85,8 @@ type finding struct {
 // search ends, and the result says what was done until then. Run returns an
 // error only for invalid options, for files that cannot be written or read, and
 // for a checkpoint that cannot be recovered. Errors of the specification are in
-// the result.
+// the result. Temporal properties need [RunTemporal]: here they make the verdict
+// Undecided, unless the program leaves them out.
 func Run(ctx context.Context, spec *Spec, o Options) (*Result, error) {
 	return check(ctx, spec, nil, o)
 }
@@ -132,6 +133,15 @@ func check(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (r *Re
 	if err != nil {
 		return nil, err
 	}
+	if r.Verdict == OK && !r.Complete { // after TLCSet("exit", TRUE)
+		r.Verdict = Undecided
+	}
+	r.requireAll(spec, Coverage{
+		Initial:  r.Stats.Initial > 0,
+		Within:   r.Stats.Distinct > 0,
+		Temporal: b != nil,
+		Graph:    o.Watch != nil || o.Dump.To != nil,
+	})
 	r.Stats.Duration = time.Since(s.start)
 	return r, nil
 }

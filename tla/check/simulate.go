@@ -28,9 +28,12 @@ type SimulateOptions struct {
 	// enumerate. Invariants are then not checked in the other successors. See
 	// [eval.Program.Shuffled].
 	Generate bool
-	// Traces is the number of walks; 0 means that walks are taken until the
-	// context ends.
+	// Traces is the number of walks; 0 means that walks are taken until
+	// MaxDuration has passed or the context ends.
 	Traces int64
+	// MaxDuration ends the walks after this time; 0 is no limit. Unlike the end of
+	// the context, it lets the postconditions be evaluated.
+	MaxDuration time.Duration
 	// Workers, Progress, Interval and Out are as in Options. Progress reports
 	// no distinct states.
 	Workers  int
@@ -57,7 +60,7 @@ func (o *SimulateOptions) validate() error {
 	if o.Depth < AnyDepth || o.Traces < 0 {
 		err = fmt.Errorf("check: options: Depth is %d and Traces is %d, expected 0 or more", o.Depth, o.Traces)
 	}
-	common := Options{Workers: o.Workers, Interval: o.Interval}
+	common := Options{Workers: o.Workers, Interval: o.Interval, MaxDuration: o.MaxDuration}
 	return errors.Join(err, common.validate())
 }
 
@@ -77,6 +80,7 @@ type simulation struct {
 	behaviors *eval.Behaviors // nil if liveness is not checked
 	sawFair   atomic.Bool     // some walk contained a fair behavior
 	skipped   *skippedWalk    // guarded by mu
+	concluded bool            // the postconditions were evaluated
 
 	next    atomic.Int64 // the number of the next walk
 	stopped atomic.Bool
@@ -104,9 +108,11 @@ type ending struct {
 // As in TLC's simulation, a state is also a deadlock if constraints exclude all
 // its successors.
 //
-// The result is OK if no error was found, even if the context ended, which
-// Result.Limit then says. If several walks find an error, the result is that of
-// the walk that was begun first.
+// The result is OK if no error was found in the walks that the options ask for.
+// If time runs out first, which Result.Limit says, it is Undecided. Without a
+// number of walks, time is their regular end, provided that one has taken a step.
+// If several walks find an error, the result is that of the walk that was begun
+// first.
 func Simulate(ctx context.Context, spec *Spec, o SimulateOptions) (*Result, error) {
 	return simulate(ctx, spec, nil, o)
 }
@@ -131,25 +137,51 @@ func simulate(ctx context.Context, spec *Spec, b *eval.Behaviors, o SimulateOpti
 	for id := range workers(o.Workers) {
 		s.walkers = append(s.walkers, newWalker(s, id))
 	}
+	walking := ctx
+	if o.MaxDuration > 0 {
+		var cancel context.CancelFunc
+		walking, cancel = context.WithTimeoutCause(ctx, o.MaxDuration, fmt.Errorf("the time limit of %v was reached", o.MaxDuration))
+		defer cancel()
+	}
+	stop := tell(o.Progress, o.Interval, s.progress)
+	prepared := s.run(walking)
+	if prepared && s.best == nil && ctx.Err() == nil && !s.cutShort() {
+		s.conclude(ctx)
+	}
+	stop()
+	return s.result(walking), nil
+}
+
+// follow makes evaluations end with a context. When unfollow has returned, the
+// context has no further effect.
+func (s *simulation) follow(ctx context.Context) (unfollow func()) {
 	interrupt := func() {
 		s.stopped.Store(true)
 		s.canceled.Store(true)
 	}
-	defer context.AfterFunc(ctx, interrupt)()
+	done := make(chan struct{})
+	unwatch := context.AfterFunc(ctx, func() {
+		interrupt()
+		close(done)
+	})
 	if ctx.Err() != nil {
 		interrupt() // AfterFunc uses a goroutine, which the first walks could outrun
 	}
-	stop := tell(o.Progress, o.Interval, s.progress)
-	s.run(ctx)
-	stop()
-	return s.result(ctx), nil
+	return func() {
+		if !unwatch() {
+			<-done
+		}
+	}
 }
 
-func (s *simulation) run(ctx context.Context) {
+// run takes the walks. It returns false if it did not get past the assumptions and
+// the initial states.
+func (s *simulation) run(ctx context.Context) (prepared bool) {
+	defer s.follow(ctx)()
 	first := s.walkers[0]
 	s.alone = true
 	if !first.prepare() {
-		return
+		return false
 	}
 	first.host.share(s.hosts())
 	s.alone = false
@@ -161,12 +193,25 @@ func (s *simulation) run(ctx context.Context) {
 		wg.Wait()
 	}
 	s.alone = true
-	if s.best == nil && (!s.stopped.Load() || s.quitting.Load()) {
-		first.host.level = 0
-		if f := s.spec.conclude(first.e); f != nil {
-			s.best = &ending{finding: *f}
-		}
+	return true
+}
+
+// cutShort reports whether time has run out before a given number of walks.
+func (s *simulation) cutShort() bool {
+	return s.o.Traces > 0 && s.stopped.Load() && !s.quitting.Load()
+}
+
+// conclude evaluates the postconditions.
+func (s *simulation) conclude(ctx context.Context) {
+	s.canceled.Store(false) // MaxDuration applies only to the walks
+	defer s.follow(ctx)()
+	first := s.walkers[0]
+	first.host.level = 0
+	f := s.spec.conclude(first.e)
+	if f != nil {
+		s.note(&ending{finding: *f})
 	}
+	s.concluded = f == nil
 }
 
 // note keeps the finding of the first walk.
@@ -226,14 +271,17 @@ func (s *simulation) result(ctx context.Context) *Result {
 		r.Limit = exitLimit
 	case s.stopped.Load():
 		r.Limit = interrupted(ctx)
-	case s.yielded == 0:
-		r.Warnings = []string{noInitial}
-	case len(s.initial) == 0:
-		r.Warnings = []string{noneWithin}
+		if s.cutShort() || r.Simulation.Longest <= 1 {
+			r.Verdict = Undecided
+		}
 	}
-	if s.best == nil && s.behaviors != nil && len(s.initial) > 0 {
-		r.Warnings = append(r.Warnings, s.livenessWarnings()...)
+	if s.behaviors != nil && len(s.initial) > 0 {
+		r.Unchecked = s.uncheckedLiveness()
 	}
+	if s.spec.Postcondition != nil && !s.concluded {
+		r.Unchecked = append(r.Unchecked, "the postconditions: the walks were interrupted; give them a number or a time limit")
+	}
+	r.requireAll(s.spec, Coverage{Initial: s.yielded > 0, Within: len(s.initial) > 0, Temporal: s.behaviors != nil})
 	return r
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -86,14 +87,35 @@ func TestSimulationJudgesAsTheSearchDoes(t *testing.T) {
 	}
 }
 
-func TestSimulationsOfNothingAreSaid(t *testing.T) {
-	y := grid(1, 5)
-	y.Constraints = []*eval.Predicate{y.less(0)}
-	require.Equal(t, []string{"The constraints exclude all initial states."}, simulate(t, y, check.SimulateOptions{Traces: 2}).Warnings)
-	y.initial = nil
-	r := simulate(t, y, check.SimulateOptions{Traces: 2})
-	require.Equal(t, []string{"There is no initial state: nothing was checked."}, r.Warnings)
-	require.Empty(t, r.Limit)
+func TestTimeEndsOnlyEndlessWalksRegularly(t *testing.T) {
+	for traces, want := range map[int64]check.Verdict{0: check.PostconditionFalse, 1 << 60: check.Undecided} {
+		y := grid(3, 30)
+		y.Postcondition = y.formula("Never", func(_, _ eval.State) bool { return false })
+
+		r := simulate(t, y, check.SimulateOptions{Traces: traces, MaxDuration: 50 * time.Millisecond, Workers: 2})
+
+		require.Equal(t, want, r.Verdict, "%d walks", traces)
+	}
+}
+
+func TestAnInterruptedSimulationLeavesItsPostcondition(t *testing.T) {
+	canceled, cancel := context.WithCancel(ctx)
+	defer cancel()
+	y := grid(3, 30)
+	y.Invariants = []*eval.Predicate{y.formula("Cancel", func(s, _ eval.State) bool {
+		if sum(s) == 9 {
+			cancel()
+		}
+		return true
+	})}
+	y.Postcondition = y.formula("Always", func(_, _ eval.State) bool { return true })
+
+	r, err := check.Simulate(canceled, &y.Spec, check.SimulateOptions{Workers: 1})
+
+	require.NoError(t, err)
+	require.Equal(t, check.Undecided, r.Verdict)
+	require.Len(t, r.Unchecked, 1)
+	require.Contains(t, r.Unchecked[0], "the postconditions")
 }
 
 func TestSimulationEndsWithItsContext(t *testing.T) {

@@ -214,7 +214,7 @@ Spec == x = 0 /\ [][x' \in {x + 1, x + 2}]_x
 Quit == TLCSet("exit", x = 4)
 Low == [](x = 4 => <>(x = 0))
 Lower == [](x = 5 => <>(x = 0))`
-	for property, want := range map[string]check.Verdict{"Low": check.TemporalViolated, "Lower": check.OK} {
+	for property, want := range map[string]check.Verdict{"Low": check.TemporalViolated, "Lower": check.Undecided} {
 		r, err := load(t, moduleFiles(body, "SPECIFICATION Spec INVARIANT Quit PROPERTY "+property)).check(check.Options{Workers: 1}, 0)
 		require.NoError(t, err)
 		require.Equal(t, want, r.Verdict)

@@ -13,9 +13,6 @@ import (
 	"github.com/tenet-go/tenet/tla/liveness"
 )
 
-// NoFairBehavior is the warning that a check of liveness could not have failed.
-const NoFairBehavior = "No behavior is fair, so every property about whole behaviors holds."
-
 // viewWarning is the warning that liveness was checked modulo a view.
 const viewWarning = "Liveness was checked with a VIEW. A view hides violations if it merges states that have different futures."
 
@@ -124,14 +121,14 @@ func (g *stateGraph) judge(ctx context.Context, r *Result) error {
 			*r, undecided = found, true
 		}
 	}
-	if undecided || !r.Complete {
+	if undecided || !r.Complete || r.Stats.Distinct == 0 {
 		return nil
 	}
 	if g.spec.View != nil {
 		r.Warnings = append(r.Warnings, viewWarning)
 	}
 	if some, err := someFair(ctx, g.Graph, g.b); !some && err == nil {
-		r.Warnings = append(r.Warnings, NoFairBehavior)
+		r.Unchecked = append(r.Unchecked, NoFairBehavior)
 	} else if len(g.spec.Constraints)+len(g.spec.ActionConstraints) > 0 {
 		r.Warnings = append(r.Warnings, "Properties about whole behaviors were checked only for behaviors that stay within the constraints.")
 	}

@@ -93,7 +93,11 @@ func TestSameAsTLC(t *testing.T) {
 			require.NoError(t, err)
 			r, err := check.Run(ctx, check.Of(model.Program), check.Options{Workers: 1})
 			require.NoError(t, err)
-			require.Equal(t, c.code, r.Verdict.ExitCode())
+			if c.code == 0 && c.distinct == 0 { // TLC passes a model without states
+				require.Equal(t, check.Undecided, r.Verdict)
+			} else {
+				require.Equal(t, c.code, r.Verdict.ExitCode())
+			}
 			require.Empty(t, r.TraceNote)
 			require.Len(t, r.Trace, c.trace)
 			got := []int64{r.Stats.Generated, r.Stats.Distinct, r.Stats.Queue, int64(r.Stats.Depth)}

@@ -106,21 +106,14 @@ func (v *vacuity) movedAll(moved eval.Variables) {
 // cut counts a state or step that a constraint excludes.
 func (v *vacuity) cut(constraint int) { v.cuts[constraint].Add(1) }
 
-// Warnings about the initial states.
-const (
-	noInitial  = "There is no initial state: nothing was checked."
-	noneWithin = "The constraints exclude all initial states."
-)
-
 // warnings returns the warnings after a complete search.
 func (v *vacuity) warnings(r *Result) (warnings []string) {
 	warn := func(format string, args ...any) { warnings = append(warnings, fmt.Sprintf(format, args...)) }
-	switch {
-	case r.Stats.Initial == 0:
-		warn(noInitial)
+	if r.Stats.Distinct == 0 {
+		if len(v.spec.Variables) > 0 {
+			warn("The model has no state.")
+		}
 		return warnings
-	case r.Stats.Distinct == 0:
-		warn(noneWithin)
 	}
 	for i := range v.cuts {
 		n := v.cuts[i].Load()
@@ -131,7 +124,7 @@ func (v *vacuity) warnings(r *Result) (warnings []string) {
 	for _, a := range v.spec.neverTaken(r.Actions) {
 		warn("The action %s (%s) is never enabled.", a.Name, where(a.File, a.Span))
 	}
-	if r.Stats.Distinct > 0 && len(r.Actions) > 0 {
+	if len(r.Actions) > 0 {
 		for i, name := range v.spec.Variables {
 			if !v.changed[i].Load() {
 				warn("The variable %s never changes.", name)

@@ -30,12 +30,6 @@ func TestWhatIsCheckedInVainIsSaid(t *testing.T) {
 	require.Empty(t, warnings(t, y))
 
 	y = grid(2, 5)
-	y.initial = nil
-	require.Equal(t, []string{"There is no initial state: nothing was checked."}, warnings(t, y))
-
-	y = grid(2, 5)
-	y.Constraints = []*eval.Predicate{y.less(0)}
-	require.Contains(t, warnings(t, y), "The constraints exclude all initial states.")
 	y.Constraints = []*eval.Predicate{y.less(9), y.less(1)}
 	require.Contains(t, warnings(t, y), "The constraint Less excludes all that the next-state relation leads to.")
 	require.Contains(t, warnings(t, y), "The variable x never changes.")
@@ -44,6 +38,25 @@ func TestWhatIsCheckedInVainIsSaid(t *testing.T) {
 	y.Variables = []string{"x", "y", "constant"}
 	y.initial[0] = ints(0, 0, 5)
 	require.Equal(t, []string{"The variable constant never changes."}, warnings(t, y))
+}
+
+func TestACheckOfNothingDoesNotPass(t *testing.T) {
+	for want, change := range map[string]func(*toy){
+		"it has no initial state":                    func(y *toy) { y.initial = nil },
+		"its constraints exclude all initial states": func(y *toy) { y.Constraints = []*eval.Predicate{y.less(0)} },
+		"it has no invariant":                        func(y *toy) { y.Invariants = nil },
+		"only safety was checked":                    func(y *toy) { y.Temporal = []eval.Formula{{Property: "Live"}} },
+	} {
+		y := grid(2, 5)
+		change(y)
+		for _, r := range []*check.Result{run(t, y, check.Options{}), simulate(t, y, check.SimulateOptions{Traces: 2})} {
+			require.Equal(t, check.Undecided, r.Verdict, want)
+			require.Empty(t, r.Limit, want)
+			require.Len(t, r.Unchecked, 1, want)
+			require.Contains(t, report(t, r), want)
+			require.NotContains(t, report(t, r), "No error has been found", want)
+		}
+	}
 }
 
 func TestAVariableMayChangeOnlyBetweenInitialStates(t *testing.T) {
@@ -82,9 +95,9 @@ func TestVacuousFormulasAreSaid(t *testing.T) {
 	y.StepProperties = []*eval.Predicate{step}
 	got := warnings(t, y)
 	require.Equal(t, []string{
-		"Less holds vacuously: P of the P => Q at line 102, col 1 to line 102, col 9 is never true.",
-		"Less holds vacuously: P of the P => Q at line 103, col 1 to line 103, col 9 of module Toy is never true.",
-		"Step holds vacuously: P of the P => Q at line 105, col 1 to line 105, col 9 is never true.",
+		"Less holds vacuously: P of the P => Q at line 103, col 1 to line 103, col 9 is never true.",
+		"Less holds vacuously: P of the P => Q at line 104, col 1 to line 104, col 9 of module Toy is never true.",
+		"Step holds vacuously: P of the P => Q at line 106, col 1 to line 106, col 9 is never true.",
 	}, got)
 
 	// An antecedent may be true in states that were not visited.

@@ -6,8 +6,8 @@ type Verdict uint8
 // Verdicts. Their exit codes are those of TLC, except for Undecided, which
 // TLC does not have.
 const (
-	// OK says that the check found no error. Result.Complete says whether it
-	// covered all reachable states.
+	// OK says that the check covered all that the model and the options ask for,
+	// and found no error.
 	OK Verdict = iota
 	// AssumptionFalse says that an ASSUME is false, or an Assert in it fails.
 	AssumptionFalse
@@ -32,8 +32,8 @@ const (
 	// PostconditionFalse says that a POSTCONDITION is false, or an Assert in it
 	// fails. Like TLC, it has the exit code of assumptions.
 	PostconditionFalse
-	// Undecided says that the search ended early, at a limit or with its
-	// context, and had found no error.
+	// Undecided says that the check found no error, but is not whole. Either it
+	// ended early, as Result.Limit says, or it has left Result.Unchecked.
 	Undecided
 	// TemporalViolated says that an infinite behavior violates a property.
 	TemporalViolated

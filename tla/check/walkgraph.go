@@ -16,18 +16,22 @@ import (
 // states and steps of each walk are checked as a graph. It is a part of the whole
 // graph, so a counterexample in it is real: see partial.go.
 
-// noFairWalk is the warning that no walk could have violated liveness.
-const noFairWalk = "No walk contained a fair behavior, so none could violate a property about whole behaviors. " +
-	"Take longer walks, or check a smaller model in full."
+// leaveOut is the remedy for temporal properties that walks cannot check.
+const leaveOut = "leave the properties out (LeaveOutTemporal, --leave-out-temporal)"
+
+// noFairWalk says that no walk could have violated liveness.
+const noFairWalk = "the temporal properties: no walk contained a fair behavior, so none could violate them; " +
+	"take longer walks, check a smaller model in full, or " + leaveOut
 
 // SimulateTemporal is like Simulate, and also checks the properties about whole
 // behaviors. It finds a violation if a walk reaches a state in which it may
 // stutter forever, or returns to an earlier state in a fair loop. States are
 // compared as a whole: VIEW and SYMMETRY are not used.
 //
-// Liveness is skipped, with a warning, on a walk for which the engine cannot
-// decide it. That happens if a fairness condition or a property depends on more
-// than states, as with RandomElement or TLCGet("level").
+// Without a violation, the verdict is Undecided if no walk contains a fair
+// behavior, or if the engine cannot decide liveness on some walk. That happens if
+// a fairness condition or a property depends on more than states, as with
+// RandomElement or TLCGet("level").
 func SimulateTemporal(ctx context.Context, spec *Spec, b *eval.Behaviors, o SimulateOptions) (*Result, error) {
 	return simulate(ctx, spec, b, o)
 }
@@ -122,12 +126,11 @@ func (s *simulation) skip(walk int64, reason error) {
 	}
 }
 
-// livenessWarnings returns what limits the check of liveness, if the walks have
-// found no error.
-func (s *simulation) livenessWarnings() []string {
+// uncheckedLiveness says why the walks have not checked liveness, or returns nil.
+func (s *simulation) uncheckedLiveness() []string {
 	switch {
 	case s.skipped != nil:
-		return []string{"Properties about whole behaviors were left out on some or all walks: " + s.skipped.reason.Error() + "."}
+		return []string{"the temporal properties, on some or all walks: " + s.skipped.reason.Error() + "; " + leaveOut}
 	case !s.sawFair.Load():
 		return []string{noFairWalk}
 	}

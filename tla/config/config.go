@@ -31,6 +31,10 @@ type Config struct {
 	Ignored []Name
 }
 
+// Reward is the only keyword in Config.Ignored that claims nothing. It guides
+// TLC's random walks.
+const Reward = "_RL_REWARD"
+
 // Postconditions returns all postconditions, in their order.
 func (c *Config) Postconditions() []Name {
 	if c.Postcondition == nil {

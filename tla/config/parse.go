@@ -54,6 +54,9 @@ var keywords = []string{
 	"CONSTANT", "CONSTANTS", "TYPE", "TYPE_CONSTRAINT", "_PERIODIC", "_POSSIBLE", "_RL_REWARD",
 }
 
+// Keywords returns all words that begin a statement of a configuration.
+func Keywords() []string { return slices.Clone(keywords) }
+
 // statement reads a keyword and what follows it up to the next one.
 func (p *parser) statement() {
 	c := p.config

@@ -48,7 +48,16 @@ func Check(ctx context.Context, m Model) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, err
 	}
-	return Outcome{r.Verdict.ExitCode(), r.Stats.Generated, r.Stats.Distinct, r.Stats.Queue, int64(r.Stats.Depth)}, nil
+	return Outcome{codeOfTLC(r), r.Stats.Generated, r.Stats.Distinct, r.Stats.Queue, int64(r.Stats.Depth)}, nil
+}
+
+// codeOfTLC returns the exit code that TLC has for a result. TLC passes a model
+// that it has checked in vain, such as one without a fair behavior.
+func codeOfTLC(r *check.Result) int {
+	if len(r.Unchecked) > 0 {
+		return check.OK.ExitCode()
+	}
+	return r.Verdict.ExitCode()
 }
 
 // search checks a program, including its temporal properties.

@@ -68,7 +68,7 @@ func TestPartialGraphs(t *testing.T) {
 	for _, m := range readModels(t, fairFile) {
 		run := temporalChecker(t, m.Model)
 		whole := run(check.Options{Workers: 1})
-		require.Equal(t, m.Outcome.Code, whole.Verdict.ExitCode(), m.Name)
+		require.Equal(t, m.Outcome.Code, codeOfTLC(whole), m.Name)
 		require.Equal(t, m.Outcome.Distinct, whole.Stats.Distinct, m.Name)
 		codes[m.Outcome.Code]++
 		for most := int64(1); most <= whole.Stats.Distinct; most++ {

@@ -39,6 +39,12 @@ type Program struct {
 	// Temporal lists the properties, or parts of properties, that are about
 	// more than single steps. Behaviors compiles them.
 	Temporal []Formula
+	// LeaveOutTemporal says that the user does not want Temporal to be checked.
+	// Otherwise a check that does not cover Temporal cannot pass.
+	LeaveOutTemporal bool
+	// Unchecked describes what the model or its modules ask for, and no checker
+	// covers. No check of a program with such an entry passes.
+	Unchecked []string
 
 	files              *files
 	spec               *semantic.Spec
@@ -171,6 +177,7 @@ func (b *builder) build() error {
 		p.CheckDeadlock = *m.CheckDeadlock
 	}
 	b.symmetry()
+	p.Unchecked = ignoredClaims(m)
 	return errors.Join(b.errs...)
 }
 

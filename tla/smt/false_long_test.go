@@ -127,7 +127,7 @@ func TestFalseInvariants(t *testing.T) {
 				return
 			}
 			require.NoError(t, err)
-			require.False(t, r.Proved)
+			require.False(t, r.Inductive)
 		})
 	}
 }

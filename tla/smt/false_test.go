@@ -70,7 +70,7 @@ func TestReplacementsInOtherModules(t *testing.T) {
 		require.Equal(t, check.InvariantViolated, found.Verdict, c.config)
 		r, err := smt.Prove(t.Context(), m, smt.Options{NoTest: true})
 		require.NoError(t, err)
-		require.False(t, r.Proved, c.config)
+		require.False(t, r.Inductive, c.config)
 	}
 }
 

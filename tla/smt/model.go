@@ -27,9 +27,12 @@ type proof struct {
 	constantConditions, stateConditions []condition
 
 	knownFinite []*semantic.Object // the constants of which an ASSUME says so
-	// assumed is what the proof takes from the model, unused are the ASSUMEs that
-	// have no translation, and notProved what the specification claims besides.
-	assumed, unused, notProved []string
+	// assumed is what the proof takes from the model, and unused are the ASSUMEs
+	// that have no translation.
+	assumed, unused []string
+	// temporal names the properties that no obligation covers, and uncovered the
+	// THEOREMs.
+	temporal, uncovered []string
 }
 
 // lemma is a conjunct of an invariant.
@@ -295,7 +298,7 @@ func (p *proof) property(c part) {
 	if box := always(c.expr); box != nil {
 		goals, c.expr = &p.properties, box
 	} else if p.info.Levels[c.expr] > semantic.StateLevel {
-		p.notProved = append(p.notProved, "the temporal property "+c.name+" ("+c.place()+")")
+		p.temporal = append(p.temporal, "the temporal property "+c.name+" ("+c.place()+")")
 		return
 	}
 	d := p.add(c, false)

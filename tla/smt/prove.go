@@ -23,6 +23,9 @@ type Options struct {
 	Certificates Certificates
 	// NoTest skips the test on reachable states.
 	NoTest bool
+	// SkipTheorems lets a proof pass although it does not cover some THEOREMs.
+	// For temporal properties, load the model with tla.LeaveOutTemporal.
+	SkipTheorems bool
 	// Only restricts the proof to the obligations whose names contain it.
 	Only string
 	// Timeout limits one attempt at an obligation. 0 means a minute.
@@ -63,16 +66,20 @@ type Result struct {
 	// Assumed is what the proof relies on besides the ASSUMEs, such as
 	// "IsFiniteSet(Node)".
 	Assumed []string `json:"assumed,omitempty"`
-	// NotProved names the THEOREMs and temporal properties that the proof does not
-	// cover, even if it passes.
+	// NotProved describes what the model and its modules claim, and the obligations
+	// do not cover, such as a THEOREM or a temporal property. Each entry ends with a
+	// remedy. LeftOut names the claims that were left out on request.
 	NotProved []string `json:"not_proved,omitempty"`
+	LeftOut   []string `json:"left_out,omitempty"`
 
 	Lemmas      int          `json:"lemmas"`
 	Actions     int          `json:"actions"`
 	Obligations []Obligation `json:"obligations"`
-	// Proved says that the specification is well-defined, and that all invariants
-	// hold, for all constants that satisfy the assumptions. It is false if
-	// Options.Only has left out an obligation.
+	// Inductive says that the specification is well-defined, and that all
+	// invariants hold, for all constants that satisfy the assumptions. It is false
+	// if Options.Only has left out an obligation.
+	Inductive bool `json:"inductive"`
+	// Proved says that the proof is Inductive, and that nothing is NotProved.
 	Proved bool `json:"proved"`
 }
 
@@ -154,9 +161,10 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 		return nil, err
 	}
 	r := &Result{
-		Lemmas: len(p.lemmas), Actions: len(p.actions), Assumed: p.assumed, NotProved: p.notProved,
+		Lemmas: len(p.lemmas), Actions: len(p.actions), Assumed: p.assumed,
 		Overridden: namesOf(slices.Concat(replaced.bounds, replaced.changes)),
 	}
+	r.noteUncovered(m, p, o)
 	if !o.NoTest {
 		walks, err := r.test(ctx, m)
 		if err != nil || r.Test != nil && r.Test.Verdict != check.OK || len(r.NotTaken) > 0 {
@@ -180,8 +188,25 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 	if r.Obligations, err = o.decideAll(ctx, chosen); err != nil {
 		return r, err
 	}
-	r.Proved = r.Count(Proved)+r.Count(Unchanged) == len(all)
+	r.Inductive = r.Count(Proved)+r.Count(Unchanged) == len(all)
+	r.Proved = r.Inductive && len(r.NotProved) == 0
 	return r, r.explain(ctx, o.Solver, chosen)
+}
+
+// noteUncovered records the claims that no obligation covers.
+func (r *Result) noteUncovered(m *tla.Model, p *proof, o Options) {
+	r.NotProved = slices.Concat(m.Program.Unchecked, m.Program.SearchClaims())
+	note := func(claims []string, leaveOut bool, remedy string) {
+		for _, claim := range claims {
+			if leaveOut {
+				r.LeftOut = append(r.LeftOut, claim)
+			} else {
+				r.NotProved = append(r.NotProved, claim+": "+remedy)
+			}
+		}
+	}
+	note(p.temporal, m.Program.LeaveOutTemporal, "the prover covers only []P, [][A]_v and the initial state; leave it out (LeaveOutTemporal, --leave-out-temporal)")
+	note(p.uncovered, o.SkipTheorems, "the obligations do not imply it; list its invariants in the model, or leave it out (SkipTheorems, --skip-theorems)")
 }
 
 // noteCompleteness records the comparison of the translation with the model

@@ -139,12 +139,12 @@ func TestReachableStatesComeFirst(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, check.InvariantViolated, r.Test.Verdict)
 	require.Equal(t, "OneVote", r.Test.Property)
-	require.False(t, r.Proved)
+	require.False(t, r.Inductive)
 
 	r, err = smt.Prove(t.Context(), edited(t, `c \notin leaders`, `c \in leaders`), smt.Options{})
 	require.NoError(t, err)
 	require.Equal(t, []string{"Lead"}, r.NotTaken)
-	require.False(t, r.Proved)
+	require.False(t, r.Inductive)
 
 	r, err = smt.Prove(t.Context(), edited(t, `P \cap Q # {}`, `FALSE`), smt.Options{})
 	require.NoError(t, err)
@@ -172,7 +172,7 @@ func TestCycleIsNamed(t *testing.T) {
 	r, err := smt.Prove(t.Context(), edited(t), smt.Options{NoTest: true, Only: "Lead preserves OneLeader"})
 	require.NoError(t, err)
 	require.Equal(t, "Quorum -> Node (ASSUME.2 at M.tla:5), Node -> Quorum (Elected at M.tla:20)", r.Obligations[0].Cycle)
-	require.False(t, r.Proved, "only a part was tried")
+	require.False(t, r.Inductive, "only a part was tried")
 
 	r, err = smt.Prove(t.Context(), edited(t, " Elected OneLeader", ""), smt.Options{NoTest: true})
 	require.NoError(t, err)
@@ -245,9 +245,9 @@ func TestWeaken(t *testing.T) {
 	all, err := smt.Weaken(t.Context(), edited(t), smt.Options{}) // Next nests quantifiers
 	require.NoError(t, err)
 	require.Equal(t, []smt.Weakening{
-		{"Vote", "M.tla:11", `\A v \in votes : v.from # n`, smt.Failed, "Vote preserves OneVote"},
-		{"Lead", "M.tla:14", `\A n \in Q : [from |-> n, to |-> c] \in votes`, smt.Failed, "Lead preserves Elected"},
-		{"Lead", "M.tla:15", `c \notin leaders`, smt.Proved, ""},
+		{Definition: "Vote", Place: "M.tla:11", Text: `\A v \in votes : v.from # n`, Status: smt.Failed, Obligation: "Vote preserves OneVote"},
+		{Definition: "Lead", Place: "M.tla:14", Text: `\A n \in Q : [from |-> n, to |-> c] \in votes`, Status: smt.Failed, Obligation: "Lead preserves Elected"},
+		{Definition: "Lead", Place: "M.tla:15", Text: `c \notin leaders`, Status: smt.Proved},
 	}, all)
 }
 

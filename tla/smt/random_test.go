@@ -108,7 +108,7 @@ func (c *subject) outcome(solver *smt.Solver) string {
 	if r == nil {
 		return refused
 	}
-	if r.Proved && c.contradictory {
+	if r.Inductive && c.contradictory {
 		require.True(c.t, slices.ContainsFunc(r.Assumed, isConsistency), "proved from a contradiction:\n%s", c.text)
 	}
 	// A replacement that is a subset in the model only bounds the test.
@@ -117,7 +117,7 @@ func (c *subject) outcome(solver *smt.Solver) string {
 		replace = append(replace, true)
 	}
 	most := maxSizesIfNotProved
-	if r.Proved {
+	if r.Inductive {
 		most = maxSizes
 	}
 	for i, values := range c.sizes[:min(most, len(c.sizes))] {
@@ -128,14 +128,14 @@ func (c *subject) outcome(solver *smt.Solver) string {
 			if failure == "" || !c.satisfies(m, r) || isExcused(failure, r) {
 				continue
 			}
-			require.False(c.t, r.Proved, "proved, but %s\n%s\n%s", failure, text, c.text)
+			require.False(c.t, r.Inductive, "proved, but %s\n%s\n%s", failure, text, c.text)
 			if i == 0 {
 				return faultyInModel
 			}
 			return faultyAtOthers
 		}
 	}
-	if r.Proved {
+	if r.Inductive {
 		return proved
 	}
 	return notProved
@@ -167,7 +167,7 @@ func (c *subject) prove(m *tla.Model, solver *smt.Solver) *smt.Result {
 // claims returns a PROPERTY for each THEOREM that a result does not exclude.
 func (c *subject) claims(r *smt.Result) (text string) {
 	for i := range c.theorems {
-		if !strings.Contains(strings.Join(r.NotProved, " "), fmt.Sprint("Theorem", i)) {
+		if !strings.Contains(strings.Join(slices.Concat(r.NotProved, r.LeftOut), " "), fmt.Sprint("Theorem", i)) {
 			text += fmt.Sprint(" PROPERTY Claim", i)
 		}
 	}

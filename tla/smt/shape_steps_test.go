@@ -96,7 +96,7 @@ func TestNoStepIsLost(t *testing.T) {
 
 			r, err := smt.Prove(t.Context(), m, smt.Options{NoTest: true, Timeout: 300 * time.Millisecond})
 			require.NoError(t, err)
-			require.False(t, r.Proved)
+			require.False(t, r.Inductive)
 
 			_, lost, _, err := smt.CheckCompleteness(t.Context(), m, m)
 			require.NoError(t, err)

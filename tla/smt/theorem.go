@@ -24,7 +24,7 @@ func (p *proof) theorems(m *semantic.Module, visited map[*semantic.Module]bool) 
 		whole, shown := part{scope: scope{module: m}, expr: o.Body}, false
 		// A THEOREM that cannot even be unfolded is not shown.
 		if _ = p.attempt(func() { shown = p.theorem(o.Name, whole) }); !shown {
-			p.notProved = append(p.notProved, "THEOREM "+cmp.Or(o.Name, shortText(o.Body))+" ("+whole.place()+")")
+			p.uncovered = append(p.uncovered, "THEOREM "+cmp.Or(o.Name, shortText(o.Body))+" ("+whole.place()+")")
 		}
 	}
 }

@@ -58,11 +58,14 @@ func (t *trial) firstSearch() time.Duration {
 	return t.Timeout / 30
 }
 
+// outOfTime is the reason of an obligation that may yet be proved.
+const outOfTime = "no prover has finished in time"
+
 // reason says why the obligation is undecided.
 func (t *trial) reason() string {
 	switch {
 	case !t.satisfiable && !t.exhausted:
-		return "no prover has finished in time"
+		return outOfTime
 	case signatureOf(t.facts).hasSort(boxes):
 		const noCounterexample = "; with sequences or sets of records inside a set, a model is no counterexample"
 		if t.problem != "" { // such as a forgotten UNCHANGED, which no lemma would mend

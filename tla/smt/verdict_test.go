@@ -44,7 +44,7 @@ func TestFaultsAtOtherSizes(t *testing.T) {
 				r, err := smt.Prove(t.Context(), loadFile(t, c.name, c.name), smt.Options{Solver: s, NoTest: true})
 				require.NoError(t, err)
 				require.Equal(t, []string{"failed: " + c.obligation}, failed(r))
-				require.False(t, r.Proved)
+				require.False(t, r.Inductive)
 			})
 		})
 	}
@@ -112,9 +112,10 @@ func TestWhatIsNotProvedIsNamed(t *testing.T) {
 		{"====", "Never == FALSE\nTHEOREM Vacuous == Never => Elected\n====", []string{"THEOREM Vacuous (M.tla:24)"}},
 		{`[][leaders \subseteq leaders']_vars`, "<>(leaders # {})", []string{"the temporal property Grows (M.tla:22)"}},
 	} {
-		r, err := smt.Prove(t.Context(), edited(t, c.old, c.new), smt.Options{NoTest: true, Only: "Init implies OneVote"})
+		r, err := smt.Prove(t.Context(), edited(t, c.old, c.new), smt.Options{NoTest: true, Only: "Init implies OneVote", SkipTheorems: true})
 		require.NoError(t, err)
-		require.Equal(t, c.want, r.NotProved, c.new)
+		require.Equal(t, c.want, r.LeftOut, c.new)
+		require.Empty(t, r.NotProved, c.new)
 	}
 }
 
@@ -163,7 +164,7 @@ func TestResultsSurviveAnInterrupt(t *testing.T) {
 		}
 	}})
 	require.ErrorIs(t, err, context.Canceled)
-	require.False(t, r.Proved)
+	require.False(t, r.Inductive)
 	require.Positive(t, r.Count(smt.Undecided))
 	require.Zero(t, r.Count(smt.Failed))
 	for _, o := range r.Obligations {

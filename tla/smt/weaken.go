@@ -22,6 +22,9 @@ type Weakening struct {
 	// status of Obligation.
 	Status     Status `json:"status"`
 	Obligation string `json:"obligation,omitempty"`
+	// OutOfTime says that Obligation is undecided only because no prover has
+	// finished. So the proof may not need the guard.
+	OutOfTime bool `json:"out_of_time,omitempty"`
 }
 
 // Weaken drops each guard of each action in turn, and tries the proof without it.
@@ -68,6 +71,7 @@ func Weaken(ctx context.Context, m *tla.Model, o Options) ([]Weakening, error) {
 			err := o.decide(ctx, x, &r)
 			if r.Status != Proved {
 				all[i].Status, all[i].Obligation = r.Status, r.Name
+				all[i].OutOfTime = r.Reason == outOfTime
 			}
 			if err != nil || r.Status != Proved {
 				return err

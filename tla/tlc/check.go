@@ -66,6 +66,8 @@ type Result struct {
 	// Depth is the number of states on the longest of the shortest paths from
 	// an initial state to each state.
 	Depth int64
+	// Liveness says that the model has properties about whole behaviors.
+	Liveness bool
 	// Violation is nil if the whole model is correct.
 	Violation *Violation
 	Duration  time.Duration

@@ -52,7 +52,7 @@ func (t *TLC) serve(ctx context.Context, work string, local []string, o Options)
 	out, exitCode, err = t.run(start, work, local, &trigger{text: assumptionsHold, do: stop})
 	if !strings.Contains(out, assumptionsHold) {
 		return out, exitCode, err
-	} else if strings.Contains(out, "Implied-temporal checking") {
+	} else if strings.Contains(out, checksLiveness) {
 		return "", 0, ErrDistributedLiveness
 	}
 	args := slices.Concat(options, local)

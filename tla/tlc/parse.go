@@ -17,6 +17,9 @@ const (
 // specFailed is TLC's exit code for a specification that it cannot evaluate.
 const specFailed = 75
 
+// checksLiveness begins a line that TLC prints for a model with liveness properties.
+const checksLiveness = "Implied-temporal checking"
+
 var (
 	statsLine  = regexp.MustCompile(`^([\d,]+) states generated, ([\d,]+) distinct states found, ([\d,]+) states left on queue\.`)
 	depthLine  = regexp.MustCompile(`^The depth of the complete state graph search is ([\d,]+)\.`)
@@ -42,7 +45,7 @@ func parse(out string, exitCode int, module string) (*Result, error) {
 		}
 		return nil, &SpecError{Module: module, ExitCode: exitCode, Text: text}
 	}
-	r := &Result{}
+	r := &Result{Liveness: strings.Contains(out, checksLiveness)}
 	counted, queued := false, int64(0)
 	for line := range strings.Lines(out) {
 		if m := statsLine.FindStringSubmatch(line); m != nil {

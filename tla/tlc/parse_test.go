@@ -18,7 +18,7 @@ func recorded(t *testing.T, name string) string {
 func TestParseCounts(t *testing.T) {
 	r, err := parse(recorded(t, "holds"), 0, "Count")
 	require.NoError(t, err)
-	require.Equal(t, &Result{Generated: 7, Distinct: 6, Depth: 6}, r)
+	require.Equal(t, &Result{Generated: 7, Distinct: 6, Depth: 6, Liveness: true}, r)
 
 	r, err = parse("Model checking completed. No error has been found.\r\n"+
 		"1,234,567 states generated, 2,345 distinct states found, 0 states left on queue.\r\n"+

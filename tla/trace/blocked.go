@@ -52,7 +52,7 @@ func (s *search) failure() (*Failure, error) {
 		s.longest = n.parent // as long, and it leads to the violation
 		f.Line, f.Action, f.Before = e.line, e.action, n.parent.state
 		f = s.invariants.blame(f)
-		f.Blocked = []Blocked{{e.process.file, e.line, e.process.name, e.String(), "it violates the invariant " + f.Invariant}}
+		f.Blocked = []Blocked{{e.process.file, e.line, e.process.name, e.String(), "it violates " + s.invariants.furthest.subject()}}
 		return f, nil
 	}
 	f.summary = fmt.Sprintf("no order of the events is a behavior of the spec. The longest has %s of %s events, and these cannot follow it:",

@@ -35,7 +35,9 @@ type Options struct {
 	// Progress, if set, is called by CheckRecording after every 16,384 states,
 	// with the length of the longest order found and the number of states.
 	Progress func(events, states int)
-	// SkipInvariants accepts a behavior that violates the model's invariants.
+	// SkipInvariants checks only that the trace is a behavior of the
+	// specification. It skips the ASSUMEs, the invariants, the properties, and
+	// all else that the model claims.
 	SkipInvariants bool
 	// KeepStates, if positive, is how many of the last steps of Result.Behavior
 	// need their State. That of earlier steps may be nil. Memory is then linear
@@ -84,9 +86,13 @@ type Result struct {
 	// events before the failure. Variables names the parts of its states.
 	Behavior  []Step
 	Variables []string
-	// Invariants names the invariants that were checked. Unchecked lists the
-	// model's other invariants and properties, each as "name: reason".
-	Invariants, Unchecked []string
+	// Invariants names the invariants and properties []P that were checked, and
+	// Properties the properties of steps and of the initial state.
+	Invariants, Properties []string
+	// Unchecked describes the model's other claims. Unless all of them were
+	// skipped on request, a result without a Failure comes with an
+	// *UncheckedError.
+	Unchecked []string
 }
 
 // Step is a state of a behavior, and the action that led to it.
@@ -103,10 +109,10 @@ type Step struct {
 }
 
 // Check looks for a behavior of a program that fits a recorded trace and
-// satisfies the invariants. If there is none, this is a Failure in the result,
-// not an error. Errors are of type *LineError for lines that cannot be read,
-// ErrEmpty, errors of evaluation, ErrTooManyCandidates, and errors of the reader
-// or the context.
+// satisfies the invariants and the safety properties. If there is none, this is a
+// Failure in the result, not an error. Errors are of type *LineError for lines that
+// cannot be read, *UncheckedError, ErrAssumption, ErrEmpty, errors of evaluation,
+// ErrTooManyCandidates, and errors of the reader or the context.
 func Check(ctx context.Context, p *eval.Program, r io.Reader, o Options) (*Result, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
@@ -118,10 +124,13 @@ func Check(ctx context.Context, p *eval.Program, r io.Reader, o Options) (*Resul
 	if o.MaxCandidates == 0 {
 		o.MaxCandidates = DefaultMaxCandidates
 	}
-	c := &checker{ctx: ctx, program: p, stepper: stepper, evaluator: p.Evaluator(eval.Host{}), options: o, result: &Result{Variables: p.Variables}}
 	var stop atomic.Bool
 	defer context.AfterFunc(ctx, func() { stop.Store(true) })()
-	c.invariants = newInvariants(p, eval.Host{Stop: &stop}, o)
+	host := eval.Host{Stop: &stop}
+	c := &checker{ctx: ctx, program: p, stepper: stepper, evaluator: p.Evaluator(host), options: o, result: &Result{Variables: p.Variables}}
+	if c.invariants, err = newInvariants(p, host, o); err != nil {
+		return nil, err
+	}
 	in := newEvents(r, p.Variables)
 	for {
 		e, err := in.next()
@@ -129,7 +138,8 @@ func Check(ctx context.Context, p *eval.Program, r io.Reader, o Options) (*Resul
 			break
 		}
 		if err == nil {
-			err = cmp.Or(c.event(e), ctx.Err())
+			err = c.event(e)
+			err = cmp.Or(ctx.Err(), err) // an interrupt makes evaluations fail
 		}
 		if err != nil {
 			return nil, err
@@ -141,12 +151,11 @@ func Check(ctx context.Context, p *eval.Program, r io.Reader, o Options) (*Resul
 	if c.result.Events == 0 {
 		return nil, ErrEmpty
 	}
-	c.invariants.report(c.result)
 	c.result.Candidates = len(c.now)
 	if len(c.now) > 0 {
 		c.result.Behavior = c.now[0].behavior()
 	}
-	return c.result, nil
+	return c.result, c.invariants.report(c.result)
 }
 
 // checker checks a trace event by event.
@@ -158,6 +167,7 @@ type checker struct {
 	invariants *invariants
 	options    Options
 	now        []*candidate
+	violating  *candidate // from which a step fits the event, but violates a property
 	result     *Result
 }
 
@@ -215,7 +225,12 @@ func (c *checker) event(e *event) error {
 // the trace fails at the event.
 func (c *checker) safe(all []*candidate, events int, e *event) []*candidate {
 	from := all[0].parent
-	all = slices.DeleteFunc(all, func(at *candidate) bool { return !c.invariants.allow(at.state, events, at.place) })
+	all = slices.DeleteFunc(all, func(at *candidate) bool {
+		if !c.invariants.allow(at.state, events, at.place) {
+			return true
+		}
+		return at.parent == nil && !c.invariants.allowInitial(at.state, events, at.place)
+	})
 	if len(all) == 0 {
 		c.result.Failure = c.invariants.blame(&Failure{Line: e.line, Action: e.action, Candidates: len(c.now)})
 		if from != nil {
@@ -253,6 +268,7 @@ func (c *checker) step(e *event) ([]*candidate, error) {
 		return nil, err
 	}
 	found := c.collection()
+	c.violating = nil
 	for _, from := range before {
 		if stutters && e.fits(from.state) && !found.add(from.state, from, e.action, e.line) {
 			break
@@ -264,7 +280,11 @@ func (c *checker) step(e *event) ([]*candidate, error) {
 			break // only one state can fit
 		}
 	}
-	if found.err == nil && len(found.list) == 0 {
+	switch {
+	case found.err != nil || len(found.list) > 0:
+	case c.violating != nil:
+		c.result.Failure = c.invariants.blame(&Failure{Line: e.line, Action: e.action, Candidates: len(before), Before: c.violating.state})
+	default:
 		c.result.Failure, err = c.failure(e, action, before)
 	}
 	return found.list, errors.Join(err, found.err)
@@ -277,7 +297,7 @@ func (c *checker) from(e *event, action machine.Action, from *candidate, found *
 	}
 	if e.full {
 		err := c.stepper.StepData(action, from.state, e.seen)
-		if err == nil {
+		if err == nil && c.allowStep(from, e.seen, e.action, e.line) {
 			found.add(e.seen, from, e.action, e.line)
 		}
 		return undecided(err)
@@ -290,8 +310,20 @@ func (c *checker) from(e *event, action machine.Action, from *candidate, found *
 		if name == "" {
 			name = c.program.Actions[taken].Name
 		}
-		return found.add(s, from, name, e.line)
+		return !c.allowStep(from, s, name, e.line) || found.add(s, from, name, e.line)
 	})
+}
+
+// allowStep reports whether the properties allow a step that fits the event. It
+// must come before the state is collected, since a collection keeps only one of
+// the steps to a state.
+func (c *checker) allowStep(from *candidate, to eval.State, action string, line int) bool {
+	next := candidate{parent: from, action: action, line: line}
+	allowed := c.invariants.allowStep(from.state, to, c.result.Events, next.place)
+	if !allowed && c.violating == nil {
+		c.violating = from
+	}
+	return allowed
 }
 
 // undecided returns the evaluation error if the engine could not decide a step,
@@ -320,7 +352,9 @@ func (c *checker) hidden() ([]*candidate, error) {
 		for _, from := range level {
 			err := c.evaluator.Next(from.state, func(taken int, s eval.State) bool {
 				next := candidate{parent: from, action: c.program.Actions[taken].Name}
-				return !c.invariants.allow(s, c.result.Events-1, next.place) || all.add(s, from, next.action, 0)
+				events := c.result.Events - 1
+				allowed := c.invariants.allow(s, events, next.place) && c.invariants.allowStep(from.state, s, events, next.place)
+				return !allowed || all.add(s, from, next.action, 0)
 			})
 			if err := errors.Join(err, all.err, c.ctx.Err()); err != nil {
 				return nil, err

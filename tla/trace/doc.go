@@ -1,6 +1,8 @@
 // Package trace validates recorded traces against a TLA+ specification, for
 // protocol authors. A trace is valid if some behavior of the specification
-// matches it and satisfies the model's invariants.
+// matches it and satisfies the model's ASSUMEs, invariants and safety properties.
+// If the model claims more, such as liveness, a trace that matches comes with an
+// [UncheckedError].
 //
 // A trace is a text with one event per line. Each event is a JSON object:
 //

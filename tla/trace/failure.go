@@ -36,8 +36,9 @@ type Failure struct {
 	// the events that the clocks allow after the longest order, none of which
 	// the specification allows. Line and Action are those of the first.
 	Blocked []Blocked
-	// Invariant is set if the event is a step of the specification, but only to
-	// states that violate an invariant. It names one. Why and Nearest are nil.
+	// Invariant is set if the event is a step of the specification, but each such
+	// step violates an invariant or a property. It names one. Why and Nearest are
+	// nil.
 	Invariant string
 
 	violation   string // describes Invariant, or else the behaviors that invariants ruled out

@@ -24,6 +24,9 @@ Never == []NotOversold
 Busy == sold > 0
 Infinite == \A n \in Nat : sold + n >= 0
 Grows == [][sold' > sold]_sold
+Slowly == [][sold' < sold + 2]_sold
+NoLeap == [][sold = 2 => sold' # 3]_sold
+Empty == sold = 0
 ====`
 
 // sale is an action, and the value of sold after it, or 0 if it is not logged.
@@ -70,7 +73,13 @@ func TestInvariants(t *testing.T) {
 		"implied later":       {config: limit, events: []sale{some, some, {"Refund", 3}}, failure: "violates the invariant NotOversold"},
 		"in a hidden step":    {config: limit, events: []sale{{"Sell", 2}, {"Refund", 3}}, options: trace.Options{Hidden: 1}, failure: "the hidden step Sell violates"},
 		"skipped":             {config: limit, events: oversold, options: trace.Options{SkipInvariants: true}, unchecked: "NotOversold: skipped"},
-		"other property":      {config: "PROPERTY Grows", events: oversold, unchecked: "Grows: not an invariant"},
+		"steps that hold":     {config: "PROPERTY Grows Empty", events: oversold},
+		"in the last step":    {config: "PROPERTY Grows", events: []sale{{"Sell", 2}, {"Refund", 1}}, invariant: "Grows", failure: "violates the property Grows"},
+		"in the first state":  {config: "PROPERTY Busy", events: oversold, invariant: "Busy", failure: "the initial state violates the property Busy"},
+		"in some steps":       {config: "PROPERTY Slowly", events: []sale{some, some, some}, options: trace.Options{KeepStates: 1}},
+		"one of two steps":    {config: "PROPERTY NoLeap", events: []sale{some, some, {"Refund", 2}}, options: trace.Options{KeepStates: 1}},
+		"a hidden refund":     {config: "PROPERTY Grows", events: []sale{{"Sell", 2}, {"Sell", 2}}, options: trace.Options{Hidden: 1}, failure: "the hidden step Refund violates"},
+		"a skipped property":  {config: "PROPERTY Slowly", events: oversold, options: trace.Options{SkipInvariants: true}, unchecked: "Slowly: skipped"},
 		"cannot be evaluated": {config: "INVARIANT Infinite NotOversold", events: oversold, invariant: "NotOversold", failure: "sold = 4", unchecked: "Infinite: "},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -19,8 +19,8 @@ var ErrUndecided = errors.New("undecided")
 
 // CheckRecording looks for an order of the events that the clocks allow and
 // that is a behavior of the program, from one of its initial states, in which
-// the invariants hold. If there is none, the result has a Failure, and its
-// Behavior is a longest order that the specification allows.
+// the invariants and the safety properties hold. If there is none, the result has
+// a Failure, and its Behavior is a longest order that the specification allows.
 //
 // The search is depth first. It tries events in the order of their timestamps,
 // and visits each pair of a cut and a state once, comparing them by 64-bit
@@ -31,8 +31,8 @@ var ErrUndecided = errors.New("undecided")
 // the search tried an action that has another use, there is no verdict.
 //
 // Errors are of type *RecordingError for such a use and for an unknown action
-// or variable, ErrUndecided, ErrTooManyCandidates, errors of evaluation, and
-// the error of the context.
+// or variable, *UncheckedError, ErrAssumption, ErrUndecided,
+// ErrTooManyCandidates, errors of evaluation, and the error of the context.
 func CheckRecording(ctx context.Context, p *eval.Program, r *Recording, o Options) (*Result, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
@@ -50,7 +50,9 @@ func CheckRecording(ctx context.Context, p *eval.Program, r *Recording, o Option
 	defer context.AfterFunc(ctx, func() { s.stop.Store(true) })()
 	host := eval.Host{Stop: &s.stop}
 	s.judge, s.evaluator = steps.Judge(host), p.Evaluator(host)
-	s.invariants = newInvariants(p, host, o)
+	if s.invariants, err = newInvariants(p, host, o); err != nil {
+		return nil, err
+	}
 	var result *Result
 	if err = s.run(ctx); err == nil {
 		result, err = s.result(steps)
@@ -58,8 +60,7 @@ func CheckRecording(ctx context.Context, p *eval.Program, r *Recording, o Option
 	if err := cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err
 	}
-	s.invariants.report(result)
-	return result, nil
+	return result, s.invariants.report(result)
 }
 
 // result describes a search that has ended.
@@ -184,13 +185,13 @@ func (s *search) run(ctx context.Context) error {
 }
 
 // enter moves the search to a node, unless an equal one was visited or it
-// violates an invariant.
+// violates an invariant or a property.
 func (s *search) enter(n *node) (bool, error) {
 	key := visit{n.cut, n.hash, n.hidden}
 	if _, ok := s.seen[key]; ok {
 		return false, nil
 	}
-	if !s.invariants.allow(n.state, n.events, n.place) {
+	if !s.allow(n) {
 		if s.violating == nil || n.events > s.violating.events {
 			s.violating = n
 		}
@@ -214,6 +215,18 @@ func (s *search) enter(n *node) (bool, error) {
 	return true, nil
 }
 
+// allow reports whether the invariants hold in a node, and the properties in the
+// step to it.
+func (s *search) allow(n *node) bool {
+	if !s.invariants.allow(n.state, n.events, n.place) {
+		return false
+	}
+	if n.parent == nil {
+		return s.invariants.allowInitial(n.state, n.events, n.place)
+	}
+	return s.invariants.allowStep(n.parent.state, n.state, n.events, n.place)
+}
+
 // releaseState drops the state that has just left the end of the path, unless
 // the search may return to it for another choice. Hidden steps are always such
 // a choice.
@@ -222,7 +235,9 @@ func (s *search) releaseState() {
 	if keep == 0 || keep >= len(s.path) || s.options.Hidden > 0 {
 		return
 	}
-	if n := s.path[len(s.path)-1-keep]; n.expanded {
+	n := s.path[len(s.path)-1-keep]
+	stepsToCheck := len(n.pending) > 0 && len(s.invariants.steps) > 0
+	if n.expanded && !stepsToCheck {
 		n.state = nil
 	}
 }

@@ -84,14 +84,26 @@ func (m *Module) Problem() string {
 	if !m.Translated() {
 		return m.describe("has no translation")
 	}
-	sum := fmt.Sprintf("%x", crc32.ChecksumIEEE([]byte(strings.ReplaceAll(m.translation, "\n", ""))))
-	if recorded := m.checksum("t"); recorded != "" && recorded != sum {
+	if m.edited() {
 		return m.describe("has a translation that was edited by hand")
 	}
 	if phrase := m.missingPhrase(); phrase != "" {
 		return m.describe("has changed since its translation, which lacks " + phrase)
 	}
 	return ""
+}
+
+// edited reports whether the translation differs from its recorded checksum.
+func (m *Module) edited() bool {
+	sum := fmt.Sprintf("%x", crc32.ChecksumIEEE([]byte(strings.ReplaceAll(m.translation, "\n", ""))))
+	recorded := m.checksum("t")
+	return recorded != "" && recorded != sum
+}
+
+// Stale reports whether the Problem is that the algorithm has changed since its
+// translation.
+func (m *Module) Stale() bool {
+	return m.Translated() && !m.edited() && m.missingPhrase() != ""
 }
 
 // Comparable reports whether the translation records the algorithm's checksum.

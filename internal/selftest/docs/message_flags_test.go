@@ -127,7 +127,10 @@ var printedBy = map[string][]string{
 	"tla/":                             loaders,
 	"tla/check/":                       {"spec check"},
 	"tla/errors.go":                    {"spec check"},
+	"tla/eval/claims.go":               {"spec check", "spec prove", "spec trace"},
 	"tla/internal/paged/":              {"spec check"},
+	"tla/smt/":                         {"spec prove"},
+	"tla/trace/":                       {"spec trace"},
 }
 
 // foreignFlags has the flags of other programs that messages name.

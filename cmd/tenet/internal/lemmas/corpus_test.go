@@ -207,7 +207,7 @@ func (c *corpus) run(t *testing.T, config string, flags ...string) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
-	command := exec.CommandContext(ctx, c.tenet, append([]string{"spec", "prove", config, "--solver", "z3", "--workers", "1"}, flags...)...)
+	command := exec.CommandContext(ctx, c.tenet, append([]string{"spec", "prove", config, "--solver", "z3", "--workers", "1", "--skip-theorems", "--leave-out-temporal"}, flags...)...)
 	// An interrupt lets the command end its solver.
 	command.Cancel, command.WaitDelay = func() error { return command.Process.Signal(os.Interrupt) }, 10*time.Second
 	out, err := command.CombinedOutput()

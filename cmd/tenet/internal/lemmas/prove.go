@@ -55,7 +55,7 @@ func (f *inference) attempt(ctx context.Context) (done bool, err error) {
 	if proof == nil || err != nil {
 		return false, err
 	}
-	if proof.Proved || len(proof.NotTaken) > 0 {
+	if proof.Inductive || len(proof.NotTaken) > 0 {
 		f.proof, f.tried = proof, f.best
 		return true, nil
 	}
@@ -141,7 +141,12 @@ func extended(m *tla.Model, lemmas []Lemma) (*tla.Model, error) {
 	if err != nil {
 		return nil, err
 	}
-	return tla.Compile(spec, &c)
+	compiled, err := tla.Compile(spec, &c)
+	if err != nil {
+		return nil, err
+	}
+	compiled.Program.LeaveOutTemporal = m.Program.LeaveOutTemporal
+	return compiled, nil
 }
 
 // prove gives the best lemmas to the prover. A nil result without an error

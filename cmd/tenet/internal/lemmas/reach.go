@@ -195,7 +195,7 @@ func (in *instance) report(ctx context.Context, end *visit) (*check.Result, erro
 	switch {
 	case err != nil || isError(result):
 		return result, err
-	case result.Verdict == check.Undecided:
+	case result.Limit != "":
 		return nil, errors.New("the model checker cannot sample the model: " + result.Limit)
 	case end == nil:
 		return nil, errors.New("the model has no initial state: choose constants with which Init can be true")
