@@ -255,9 +255,6 @@ func (e example) withTemporal(ctx context.Context, files fs.FS, root tla.Option)
 
 // judge compares a result with the manifest.
 func (e example) judge(r *check.Result) outcome {
-	if len(r.Unchecked) == 1 && strings.Contains(r.Unchecked[0], "it has no invariant") {
-		r.Verdict = check.OK // a few models claim nothing, and their manifests have only counts
-	}
 	o := outcome{judgment: wrong, text: results[r.Verdict]}
 	if o.text == "" {
 		o.text = r.Verdict.String()

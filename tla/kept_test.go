@@ -16,17 +16,16 @@ import (
 // The engine must forget remembered values in time, and must not share frames.
 // The expected answers are those of TLC.
 func TestKept(t *testing.T) {
-	const onlyCounted = check.Undecided // the model claims nothing
 	for _, c := range []struct {
 		name                string
 		verdict             check.Verdict
 		generated, distinct int64
 	}{
-		{"DefinedVariable", onlyCounted, 11, 5},
+		{"DefinedVariable", check.OK, 11, 5},
 		{"EnabledCaptures", check.OK, 2, 1},
 		{"EnabledCapturesLet", check.OK, 2, 1},
 		{"EnabledForAll", check.InvariantViolated, 1, 1},
-		{"EnabledInConstraint", onlyCounted, 5, 4},
+		{"EnabledInConstraint", check.OK, 5, 4},
 		{"EnabledInQuantifier", check.OK, 5, 5},
 		{"EnabledPrimedInvariant", check.InvariantViolated, 3, 3},
 		{"EnabledPrimedProperty", check.PropertyViolated, 5, 4},
@@ -34,14 +33,14 @@ func TestKept(t *testing.T) {
 		{"InfiniteFunctionLater", check.OK, 6, 6},
 		{"InstanceArgument", check.OK, 6, 6},
 		{"InstanceArgumentInLoop", check.InvariantViolated, 3, 3},
-		{"InstanceArgumentInNext", onlyCounted, 61, 23},
+		{"InstanceArgumentInNext", check.OK, 61, 23},
 		{"InstanceArgumentOfState", check.InvariantViolated, 3, 3},
 		{"InstanceArgumentPrimed", check.OK, 6, 6},
 		{"InstanceRecursion", check.InvariantViolated, 4, 4},
 		{"LazyArguments", check.OK, 6, 6},
 		{"LazyConstants", check.OK, 20201, 10201},
 		{"LazyStates", check.OK, 9941, 5041},
-		{"LetInstanceRecursion", onlyCounted, 16, 6},
+		{"LetInstanceRecursion", check.OK, 16, 6},
 		{"MutualRecursion", check.InvariantViolated, 4, 4},
 		{"PrimedArgument", check.OK, 13, 4},
 		{"PropertyArgument", check.InvariantViolated, 4, 4}, // TLC refuses this model
@@ -52,7 +51,7 @@ func TestKept(t *testing.T) {
 			r, err := m.Check(t.Context(), check.Options{Workers: workers})
 			require.NoError(t, err, c.name)
 			require.Equal(t, c.verdict, r.Verdict, "%s, %d workers: %v", c.name, workers, r.Err)
-			if workers == 1 || c.verdict == check.OK || c.verdict == onlyCounted { // several workers may count more states before they stop
+			if workers == 1 || c.verdict == check.OK { // several workers may count more states before they stop
 				require.Equal(t, []int64{c.generated, c.distinct}, []int64{r.Stats.Generated, r.Stats.Distinct}, c.name)
 			}
 		}

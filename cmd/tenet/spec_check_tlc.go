@@ -155,6 +155,6 @@ func (f *specCheckFlags) uncheckedByTLC(config string, o *opinion) (unchecked []
 	if f.noDeadlock {
 		m.Program.CheckDeadlock = false
 	}
-	covered := check.Coverage{Initial: o.Generated > 0, Within: o.Distinct > 0, Temporal: true, Graph: f.dump != ""}
+	covered := check.Coverage{Initial: o.Generated > 0, Within: o.Distinct > 0, Temporal: true}
 	return append(unchecked, check.Of(m.Program).Unchecked(covered)...)
 }

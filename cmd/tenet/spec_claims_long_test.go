@@ -24,7 +24,7 @@ func TestExitCodeZeroWithTLC(t *testing.T) {
 	}
 	for name, want := range map[string]int{
 		"true liveness": 0, "SYMMETRY": 0, "only an ASSUME, as the Toolbox writes it": 0,
-		"no initial state": 16, "nothing to check": 16, "liveness with SYMMETRY": 16, "a stale PlusCal translation": 16,
+		"no initial state": 16, "liveness with SYMMETRY": 16, "a stale PlusCal translation": 16,
 	} {
 		t.Run(name, func(t *testing.T) {
 			specClaims[slices.IndexFunc(specClaims, func(c specClaim) bool { return c.name == name })].write(t)

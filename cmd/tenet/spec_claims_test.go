@@ -93,7 +93,7 @@ var specClaims = []specClaim{
 	{name: "a further conjunct of the specification", config: "SPECIFICATION Narrow INVARIANT TypeOK",
 		want: specCodes{trace: 16}, named: "a conjunct of Narrow", flag: "--leave-out-temporal"},
 	{name: "no initial state", config: "INIT Nowhere NEXT Next INVARIANT TypeOK", want: specCodes{16, 16, 1, 18}, named: "no initial state"},
-	{name: "nothing to check", config: "SPECIFICATION Spec CHECK_DEADLOCK FALSE", want: specCodes{16, 16, 0, 255}, named: "INVARIANT"},
+	{name: "nothing to check", config: "SPECIFICATION Spec CHECK_DEADLOCK FALSE", want: specCodes{0, 0, 0, 255}},
 	{name: "only deadlock", config: "SPECIFICATION Spec", want: specCodes{prove: 255}, named: "nothing to prove"},
 	{name: "only an Assert", config: "INIT Init NEXT Safe CHECK_DEADLOCK FALSE", module: `Safe == Assert(TypeOK, "typed") /\ Next`,
 		want: specCodes{prove: 255}, named: "nothing to prove"},
@@ -233,13 +233,11 @@ func TestClaimsHaveEachKeyword(t *testing.T) {
 func TestBoundsOfACheck(t *testing.T) {
 	specClaim{config: typed + "POSTCONDITION Yes"}.write(t)
 	require.NoError(t, os.WriteFile("No.cfg", []byte("CONSTANT Node = {a, b} "+typed+"POSTCONDITION No"), 0o600))
-	require.NoError(t, os.WriteFile("Nothing.cfg", []byte("CONSTANT Node = {a, b} SPECIFICATION Spec CHECK_DEADLOCK FALSE"), 0o600))
 	for line, want := range map[string]int{
 		"--simulate 1000000000000 --timeout 200ms M.tla": 16, // it asks for more walks than were taken
 		"-simulate --timeout 200ms M.tla":                0,
 		"-simulate --timeout 200ms -config No M.tla":     10,
 		"--simulate 5 --timeout 1h --depth 2 M.tla":      0,
-		"--dump graph.dot -config Nothing M.tla":         0,
 	} {
 		code, out, errs := tenet(t, "", strings.Fields("spec check "+line)...)
 		assert.Equal(t, want, code, "%s\n%s%s", line, out, errs)

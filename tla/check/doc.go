@@ -21,8 +21,8 @@
 //     search that found no error. One that is beyond the engine's limits is
 //     [SpecFailed], not a violation.
 //
-// Unlike TLC, a run passes only if it has checked all that the model asks for, and
-// if that is more than nothing. Otherwise its verdict is [Undecided], and
+// Unlike TLC, a run passes only if it has checked all that the model asks for, on
+// at least one state. Otherwise its verdict is [Undecided], and
 // Result.Unchecked says what is missing: see unchecked.go.
 //
 // Counterexamples are as short as possible. With one worker the search is a

@@ -140,7 +140,6 @@ func check(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (r *Re
 		Initial:  r.Stats.Initial > 0,
 		Within:   r.Stats.Distinct > 0,
 		Temporal: b != nil,
-		Graph:    o.Watch != nil || o.Dump.To != nil,
 	})
 	r.Stats.Duration = time.Since(s.start)
 	return r, nil

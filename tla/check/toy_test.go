@@ -73,8 +73,6 @@ func newToy(variables ...string) *toy {
 		values: map[*eval.Expression]func(e *evaluator, s, t eval.State) (datum.Datum, error){},
 	}
 	y.Program = &eval.Program{Variables: variables}
-	// A model that claims nothing does not pass.
-	y.Invariants = []*eval.Predicate{y.formula("True", func(_, _ eval.State) bool { return true })}
 	y.New = func(h eval.Host) check.Evaluator { return &evaluator{toy: y, host: h} }
 	return y
 }

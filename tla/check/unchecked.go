@@ -2,9 +2,9 @@ package check
 
 import "slices"
 
-// A check passes only if it has covered all that the model asks for, and if that
-// was more than nothing. This file has the reasons why a check without an error
-// may still not pass. Each ends with its remedy.
+// A check passes only if it has covered all that the model asks for, on at least one
+// state. This file has the reasons why a check without an error may still not pass.
+// Each ends with its remedy.
 
 // NoFairBehavior is the entry of Result.Unchecked that says that a check of
 // liveness could not have failed.
@@ -14,7 +14,6 @@ const NoFairBehavior = "the temporal properties: no behavior is fair, so each ho
 const (
 	noInitial  = "the model: it has no initial state; correct the initial predicate or the constants"
 	noneWithin = "the model: its constraints exclude all initial states; weaken them"
-	noClaim    = "the model: it has no invariant, property, ASSUME or Assert to check, and does not check for deadlock; add an INVARIANT"
 )
 
 // Coverage is what a run without an error has covered. It lets [Spec.Unchecked]
@@ -25,8 +24,6 @@ type Coverage struct {
 	Initial, Within bool
 	// Temporal says that the temporal properties were checked.
 	Temporal bool
-	// Graph says that the caller wanted the states themselves, as in a dump.
-	Graph bool
 }
 
 // Unchecked describes what the model asks for, and a run has not checked.
@@ -40,8 +37,6 @@ func (s *Spec) Unchecked(c Coverage) []string {
 	case ofConstants && !s.HasProperties():
 		// Such a model needs no state. The TLA+ Toolbox gives it the initial
 		// predicate FALSE.
-	case !s.HasProperties() && !s.CheckDeadlock && !c.Graph && !s.HasAssertions():
-		unchecked = append(unchecked, noClaim)
 	case !c.Initial:
 		unchecked = append(unchecked, noInitial)
 	case !c.Within:

@@ -44,7 +44,6 @@ func TestACheckOfNothingDoesNotPass(t *testing.T) {
 	for want, change := range map[string]func(*toy){
 		"it has no initial state":                    func(y *toy) { y.initial = nil },
 		"its constraints exclude all initial states": func(y *toy) { y.Constraints = []*eval.Predicate{y.less(0)} },
-		"it has no invariant":                        func(y *toy) { y.Invariants = nil },
 		"only safety was checked":                    func(y *toy) { y.Temporal = []eval.Formula{{Property: "Live"}} },
 	} {
 		y := grid(2, 5)
