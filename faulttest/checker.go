@@ -95,9 +95,9 @@ func showVerdict(p *page.Page, v *linearizability.Verdict, index func(position i
 
 var balanced = checker{
 	property: "bank with a constant total",
-	flags:    "--model bank --total 0 --negative-balances",
+	flags:    "--model jepsen-bank --total 0 --negative-balances",
 	decide: func(_ context.Context, p *page.Page, _ []*original) error {
-		bank, err := workload.New("bank")
+		bank, err := workload.New("jepsen-bank")
 		if err != nil {
 			return err
 		}

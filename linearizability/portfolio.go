@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/engine/appends"
+	"github.com/tenet-go/tenet/linearizability/internal/bank"
 	"github.com/tenet-go/tenet/linearizability/engine/container"
 	"github.com/tenet-go/tenet/linearizability/engine/frontier"
 	"github.com/tenet-go/tenet/linearizability/engine/sequential"
@@ -60,7 +61,7 @@ func engines(s model.Shape, memory int64) portfolio {
 		f.quick = []engine.Engine{container.Queue()}
 	case model.Stack:
 		f.quick = []engine.Engine{container.Stack()}
-	case model.PriorityQueue:
+	case model.PriorityQueue, model.MaxPriorityQueue:
 		f.quick = []engine.Engine{container.PriorityQueue()}
 	case model.Set:
 		f.quick = []engine.Engine{container.Set()}
@@ -68,6 +69,8 @@ func engines(s model.Shape, memory int64) portfolio {
 		f.quick = []engine.Engine{container.Log()}
 	case model.Counter:
 		f.quick = []engine.Engine{frontier.Counter(most)}
+	case model.Bank:
+		f.quick = []engine.Engine{bank.Engine(most)}
 	case model.Transactions:
 		f.searches = slices.Insert(f.searches, 0, transactions.Engine())
 	case model.Revisions:
@@ -81,7 +84,7 @@ func engines(s model.Shape, memory int64) portfolio {
 // EngineNames returns the names of all engines.
 func EngineNames() []string {
 	names := []string{sequential.Engine(0).Name()}
-	for s := model.Opaque; s <= model.Revisions; s++ {
+	for s := model.Opaque; s <= model.Bank; s++ {
 		f := engines(s, 0)
 		for _, e := range slices.Concat(f.quick, f.searches) {
 			names = append(names, e.Name())

@@ -61,7 +61,7 @@ func (f *checkFlags) alternatives(r *report) []alternative {
 	})
 	add(readsNil && f.model.nilReads != "unknown" && strings.HasSuffix(r.Model, "register"), "--nil-reads unknown: Knossos assumes that a read of nil has an unknown result",
 		func(f *checkFlags, _ *report) { f.model.nilReads = "unknown" })
-	add(r.Model == "mutex", "--model semaphore: the mutex of Knossos has no owner", func(_ *checkFlags, r *report) { r.Model = "semaphore" })
+	add(r.Model == "mutex", "--model semaphore --permits 1: the mutex of Knossos has no owner", func(_ *checkFlags, r *report) { r.Model = "semaphore" })
 	add(r.Model == "set-full" && !f.workload.allowStale, "--allow-stale: Jepsen's set-full allows stale reads unless :linearizable? is set",
 		func(f *checkFlags, _ *report) { f.workload.allowStale = true })
 	if strings.HasSuffix(r.Model, "counter") && slices.ContainsFunc(ops, func(op history.Operation) bool { return op.Final }) {

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -61,8 +62,8 @@ var flagScopes = []struct {
 	{"engine", []string{kindLinearizable}, []string{kindSequential}},
 	{"assume", []string{"rw-register", "transactions"}, []string{kindFollow}},
 	{"only-level", []string{kindTransactions}, []string{kindFollow}},
-	{"total", []string{"bank"}, []string{kindFollow}},
-	{"negative-balances", []string{"bank"}, []string{kindFollow}},
+	{"total", []string{"jepsen-bank"}, []string{kindFollow}},
+	{"negative-balances", []string{"bank", "jepsen-bank"}, []string{kindFollow}},
 	{"group-size", []string{"long-fork"}, []string{kindFollow}},
 	{"allow-stale", []string{"set-full"}, []string{kindFollow}},
 }
@@ -77,6 +78,10 @@ func (f *checkFlags) flagsApply(command *cobra.Command, name string) error {
 	}
 	if f.model.config != "" && !isModule(name) {
 		return fmt.Errorf("--config does not apply to --model %s: it is for a TLA+ module", name)
+	}
+	// A wrong number of permits would make a healthy semaphore a violation.
+	if name == "semaphore" && f.model.permits == 0 {
+		return errors.New("--model semaphore needs the number of its permits: add --permits N (1 for a lock that anyone may release)")
 	}
 	kind := f.kind(name)
 	if kind == kindWorkload {

@@ -217,6 +217,9 @@ func inferModels(h *history.History) []string {
 	}
 	// Within each group, the first model that knows all functions is the answer.
 	groups := [][]string{{"register", "cas-register", "kv"}, {"mutex"}, {"counter"}, {"queue"}, {"stack"}, {"priority-queue"}, {"set"}}
+	if f["get"] { // a container with this word must be named
+		groups = slices.Delete(groups, 3, 6)
+	}
 	if len(f) == 1 && (f["read"] || f["get"]) {
 		groups = groups[:1]
 	}

@@ -142,6 +142,7 @@ type modelFlags struct {
 	failedCAS string
 	nilReads  string
 	permits   int
+	negative  bool
 	readings  []string
 }
 
@@ -152,7 +153,8 @@ func (f *modelFlags) register(command *cobra.Command, names []string) {
 	flags.StringVar(&f.init, "init", "", "initial value, such as 0, text or {:x 0} (default: nil, unless the history shows another)")
 	flags.StringVar(&f.failedCAS, "failed-cas", "not-applied", "meaning of a failed compare-and-set: not-applied (no effect) or observed (it saw another value)")
 	flags.StringVar(&f.nilReads, "nil-reads", "value", "meaning of a read of nil: value (the register held nil) or unknown (no information, as in Knossos)")
-	flags.IntVar(&f.permits, "permits", 0, "permits of a semaphore (default 1)")
+	flags.IntVar(&f.permits, "permits", 0, "semaphore: the number of permits")
+	flags.BoolVar(&f.negative, "negative-balances", false, "bank, jepsen-bank: accounts may be overdrawn")
 	flags.StringSliceVar(&f.readings, "reading", nil, "how to read ambiguous operations: any of "+strings.Join(history.Questions(), ", "))
 	complete(command, "model", names)
 	complete(command, "failed-cas", []string{"not-applied", "observed"})
@@ -165,7 +167,7 @@ func (f *modelFlags) chosenReadings() history.Readings {
 
 // options returns the options of the model that the flags stand for.
 func (f *modelFlags) options() (model.Options, error) {
-	o := model.Options{Permits: f.permits}
+	o := model.Options{Permits: f.permits, NegativeBalances: f.negative}
 	switch f.failedCAS {
 	case "not-applied":
 	case "observed":

@@ -9,8 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/linearizability/engine"
-	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
@@ -21,15 +19,13 @@ import (
 type workloadFlags struct {
 	total      int64
 	hasTotal   func() bool
-	negative   bool
 	groupSize  int
 	allowStale bool
 }
 
 func (f *workloadFlags) register(command *cobra.Command) {
 	flags := command.Flags()
-	flags.Int64Var(&f.total, "total", 0, "bank: the sum of all balances (default: the sum in the first successful read)")
-	flags.BoolVar(&f.negative, "negative-balances", false, "bank: accounts may be overdrawn")
+	flags.Int64Var(&f.total, "total", 0, "jepsen-bank: the sum of all balances (default: the sum in the first successful read)")
 	flags.IntVar(&f.groupSize, "group-size", 0, fmt.Sprintf("long-fork: the number of keys in each read (default %d)", workload.DefaultGroupSize))
 	flags.BoolVar(&f.allowStale, "allow-stale", false, "set-full: allow reads that miss an element for a while after it was added")
 	f.hasTotal = func() bool { return flags.Changed("total") }
@@ -42,7 +38,7 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 	if err != nil {
 		return err
 	}
-	o := workload.Options{NegativeBalances: f.workload.negative, GroupSize: f.workload.groupSize, AllowStale: f.workload.allowStale}
+	o := workload.Options{NegativeBalances: f.model.negative, GroupSize: f.workload.groupSize, AllowStale: f.workload.allowStale}
 	if f.workload.hasTotal() {
 		o.Total = &f.workload.total
 	}
@@ -51,29 +47,18 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 	if err != nil {
 		return err
 	}
-	if sum, known := initialTotal(f.model.init); known && r.Model == "bank" && o.Total == nil {
+	if sum, known := initialTotal(f.model.init); known && r.Model == "jepsen-bank" && o.Total == nil {
 		o.Total = &sum
 		other, err := await(ctx, func() (workload.Verdict, error) { return check.Run(h, o) })
 		if err != nil {
 			return err
 		}
 		if other.Outcome != v.Outcome {
-			return fmt.Errorf("--init does not apply to --model bank, and its balances change the verdict: use --total %d", sum)
+			return fmt.Errorf("--init does not apply to --model jepsen-bank, and its balances change the verdict: use --total %d", sum)
 		}
 	}
 	if err := f.verdictStands(r, v); err != nil {
 		return err
-	}
-	if guessesNoOverdrafts(r, v) {
-		o.NegativeBalances = true
-		other, err := await(ctx, func() (workload.Verdict, error) { return check.Run(h, o) })
-		if err != nil {
-			return err
-		}
-		// A violation that remains rests on no guess.
-		if v = other; v.Outcome == engine.Valid {
-			v.Outcome, v.Why = engine.Undecided, overdraftQuestion
-		}
 	}
 	r.Seconds = time.Since(start).Seconds()
 	r.Verdict, r.Why, r.Omitted, r.Operations, r.Ignored, r.earliest = v.Outcome.String(), v.Why, v.Omitted, len(h.Operations), h.Ignored, -1
@@ -93,17 +78,6 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 		r.Stats[s.Name] = s.Count
 	}
 	return nil
-}
-
-const overdraftQuestion = "the history is valid if an account may be overdrawn; " +
-	"pass --model bank if the system forbids that, or --negative-balances if it allows that"
-
-// guessesNoOverdrafts reports whether v blames a negative balance, although neither the
-// user nor Jepsen's convention has ruled that out.
-func guessesNoOverdrafts(r *report, v workload.Verdict) bool {
-	isJepsen := r.Format == string(format.JepsenEDN) || r.Format == string(format.JepsenLog)
-	isOverdraft := func(found workload.Finding) bool { return found.Kind == "negative-balance" }
-	return r.isInferred && !isJepsen && slices.ContainsFunc(v.Findings, isOverdraft)
 }
 
 // initialTotal returns the sum of the balances in the value of --init, if that is
@@ -136,7 +110,7 @@ func (f *checkFlags) workloadFlagsApply(name string) error {
 	init, _ := edn.Decode([]byte(f.model.init)) // anything but a value says nothing
 	startsEmpty := true
 	switch name {
-	case "adya-g2", "bank", "echo", "long-fork", "unique-ids": // they need not start empty
+	case "adya-g2", "echo", "jepsen-bank", "long-fork", "unique-ids": // they need not start empty
 	case "jepsen-counter", "g-counter", "pn-counter":
 		n, _ := init.Int()
 		x, _ := init.Float()

@@ -151,7 +151,7 @@ func settles(m model.Model, a model.Action) bool {
 	case model.Write, model.CAS, model.ReadAll, model.RemoveEmpty:
 		return true
 	case model.Read: // a peek shows only one element
-		return m.Shape() != model.Stack && m.Shape() != model.PriorityQueue
+		return m.Shape() != model.Stack && m.Shape() != model.PriorityQueue && m.Shape() != model.MaxPriorityQueue
 	case model.Remove: // old elements would have left before this one
 		return m.Shape() == model.Queue
 	case model.Other: // a counter's addition with a result

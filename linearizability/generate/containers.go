@@ -28,6 +28,8 @@ func newStack(*run) object { return &container{"push", "pop", &lifo{}} }
 
 func newPriorityQueue(*run) object { return &container{"insert", "delete-min", &least{}} }
 
+func newMaxPriorityQueue(*run) object { return &container{"insert", "delete-max", &greatest{}} }
+
 func (o *container) invoke(r *run, _ *client) (string, history.Value) {
 	rate := r.options.Reads
 	switch n := o.values.len(); {
@@ -108,6 +110,18 @@ func (q *least) pop() history.Value {
 	v := q.heap[0]
 	heap.Pop(&q.heap)
 	return v
+}
+
+// greatest keeps its integers negated, so that the least stands for the greatest.
+type greatest struct{ least }
+
+func (q *greatest) push(v history.Value) { q.least.push(negated(v)) }
+
+func (q *greatest) pop() history.Value { return negated(q.least.pop()) }
+
+func negated(v history.Value) history.Value {
+	n, _ := v.Int()
+	return history.Int(-n)
 }
 
 // valueHeap implements heap.Interface.

@@ -110,6 +110,7 @@ func (r *changer) misreport(i int) bool {
 var writes = map[string]bool{
 	"write": true, "cas": true, "put": true, "append": true, "delete": true, "add": true, "dec": true,
 	"remove": true, "enqueue": true, "push": true, "insert": true, "acquire": true, "release": true,
+	"transfer": true, "deposit": true,
 }
 
 // other draws an argument of an operation of the history, or a value that is

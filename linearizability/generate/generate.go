@@ -20,12 +20,12 @@ type Options struct {
 	// waits instead. Less than 1.
 	Idle float64
 	// Values is the number of distinct values to write or insert. 0 makes every
-	// value unique.
+	// value unique. For a bank it is the greatest amount, and 0 means 100.
 	Values int
 	// Keys is the number of independent objects, told apart by Operation.Key;
-	// for multi-register and etcd it is the number of registers or keys within
-	// the one object. 0 means one object without a key, and 3 registers or
-	// keys.
+	// for multi-register, etcd and bank it is the number of registers, keys or
+	// accounts within the one object. 0 means one object without a key, and 3
+	// of those.
 	Keys int
 	// InfoRate is the rate of operations whose outcome stays unknown. A third
 	// of them take effect before their client gives up, a third may take effect

@@ -4,6 +4,7 @@ package generate_test
 
 import (
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -114,7 +115,7 @@ func TestSmallIsBalanced(t *testing.T) {
 			require.Greater(t, violations, n*35/100)
 			require.Less(t, violations, n*65/100)
 			require.Greater(t, pending, n/10)
-			if name != "mutex" && name != "fenced-mutex" {
+			if !strings.HasSuffix(name, "mutex") {
 				require.Greater(t, repeated, n/10)
 			}
 		})

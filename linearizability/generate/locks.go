@@ -41,6 +41,37 @@ func (o *mutex) change(op *history.Operation) int64 {
 	return -1
 }
 
+// reentrantMutex has one entry for each acquisition that is not released.
+type reentrantMutex struct {
+	mutex
+	holders []int64
+}
+
+func newReentrantMutex(*run) object { return &reentrantMutex{} }
+
+func (o *reentrantMutex) invoke(r *run, c *client) (string, history.Value) {
+	if c.holds() > 0 && r.rng.IntN(3) == 0 {
+		return "acquire", history.Nil
+	}
+	return o.mutex.invoke(r, c)
+}
+
+func (o *reentrantMutex) apply(op *history.Operation) (history.Value, result) {
+	isFree := len(o.holders) == 0
+	isHolder := !isFree && o.holders[0] == op.Process
+	switch {
+	case op.F == "acquire" && (isFree || isHolder):
+		o.holders = append(o.holders, op.Process)
+	case op.F == "acquire":
+		return history.Nil, waits
+	case isHolder:
+		o.holders = o.holders[1:]
+	default:
+		return history.Nil, cannot
+	}
+	return history.Nil, done
+}
+
 // semaphore is a number of permits.
 type semaphore struct{ free, permits int64 }
 

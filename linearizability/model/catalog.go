@@ -27,19 +27,17 @@ const (
 	takesCAS
 	takesPermits
 	takesNilReads
+	takesBalances
 )
 
 // entries holds the models in the order in which help texts list them.
 var entries = []entry{
 	{
-		Info{"register", "a cell that holds one value", []string{"read -> V (get, r, load)", "write V (put, set, w, assign, store)"}},
+		Info{"register", "a cell that holds one value", registerFunctions.lines()},
 		takesInit | takesNilReads, newRegister,
 	},
 	{
-		Info{"cas-register", "a register with compare-and-set", []string{
-			"read -> V (get, r, load)", "write V (put, set, w, assign, store)",
-			"cas [OLD NEW] (compare-and-set, compare-and-swap, compare-exchange)",
-		}},
+		Info{"cas-register", "a register with compare-and-set", casRegisterFunctions.lines()},
 		takesInit | takesCAS | takesNilReads, newCASRegister,
 	},
 	{
@@ -49,68 +47,62 @@ var entries = []entry{
 		takesInit | takesNilReads, newMultiRegister,
 	},
 	{
-		Info{"kv", "a key-value store; each key (:key, or [key value] with --independent) is checked alone", []string{
-			"get -> V (read, r, load)", "put V (write, set, w, assign, store)", "append STRING (concat)",
-			"cas [OLD NEW] (compare-and-set, compare-and-swap, compare-exchange)", "delete (del, remove)",
+		Info{"kv", "a key-value store; each key (:key, or [key value] with --independent) is checked alone", append(kvFunctions.lines(),
 			"put-if-absent V -> BOOLEAN", "put-if-version [VERSION V] -> BOOLEAN or {:version NEW}",
 			"put-if-revision [REVISION V] -> BOOLEAN or {:version NEW}", "get-versioned -> [V VERSION]", "delete-existing -> BOOLEAN",
-		}},
+		)},
 		takesInit | takesCAS | takesNilReads, newKV,
 	},
 	{
-		Info{"mutex", "a lock that only its holder can release", []string{"acquire (lock, try-lock, try-acquire)", "release (unlock)"}},
+		Info{"mutex", "a lock that only its holder can release", mutexFunctions.lines()},
 		0, newMutex,
 	},
 	{
-		Info{"fenced-mutex", "a mutex whose acquisitions return growing integers", []string{"acquire -> TOKEN (lock, try-lock, try-acquire)", "release (unlock)"}},
+		Info{"fenced-mutex", "a mutex whose acquisitions return growing integers", fencedMutexFunctions.lines()},
 		0, newFencedMutex,
 	},
 	{
-		Info{"semaphore", "a number of permits; anyone may release one that is taken", []string{"acquire [N] (lock, try-lock, try-acquire)", "release [N] (unlock)"}},
+		Info{"reentrant-mutex", "a mutex that its holder may acquire again, and must release as often", mutexFunctions.lines()},
+		0, newReentrantMutex,
+	},
+	{
+		Info{"semaphore", "a number of permits; anyone may release one that is taken", semaphoreFunctions.lines()},
 		takesPermits, newSemaphore,
 	},
 	{
-		Info{"counter", "an integer of 64 bits to add to, which wraps", []string{"add [N] [-> NEW] (inc, incr, increment)", "dec [N] [-> NEW] (decr, decrement, sub, subtract)", "read -> N (get, r)"}},
+		Info{"counter", "an integer of 64 bits to add to, which wraps", counterFunctions.lines()},
 		takesInit | initIsInt, newCounter,
 	},
 	{
-		Info{"set", "a set of values", []string{
-			"add V [-> CHANGED] (insert, put)", "remove V [-> CHANGED] (delete, discard)",
-			"contains V -> BOOLEAN (has, member)", "read -> #{V ...} (get, elements)",
-		}},
+		Info{"bank", "accounts whose balances show every transfer that succeeded", bankFunctions.lines()},
+		takesInit | takesBalances, newBank,
+	},
+	{
+		Info{"set", "a set of values", setFunctions.lines()},
 		0, newSet,
 	},
 	{
-		Info{"queue", "a queue: first in, first out", []string{
-			"enqueue V (enq, add, push, put, offer, send, insert)",
-			"dequeue -> V or nil or empty (deq, remove, poll, pop, take, receive)",
-			"peek -> V or nil or empty",
-		}},
+		Info{"queue", "a queue: first in, first out", queueFunctions.lines()},
 		0, newQueue,
 	},
 	{
-		Info{"unordered-queue", "a queue that returns its elements in any order", []string{
-			"enqueue V (enq, add, push, put, offer, send, insert)",
-			"dequeue -> V or nil or empty (deq, remove, poll, pop, take, receive)",
-		}},
+		Info{"unordered-queue", "a queue that returns its elements in any order", unorderedQueueFunctions.lines()},
 		0, newUnorderedQueue,
 	},
 	{
-		Info{"stack", "a stack: last in, first out", []string{
-			"push V (add, put, insert)", "pop -> V or nil or empty (remove, poll, take)", "peek -> V or nil or empty",
-		}},
+		Info{"stack", "a stack: last in, first out", stackFunctions.lines()},
 		0, newStack,
 	},
 	{
-		Info{"priority-queue", "a priority queue: least first", []string{
-			"insert V (add, enqueue, push, put, offer)",
-			"delete-min -> V or nil or empty (remove-min, extract-min, remove, dequeue, poll, pop, take)",
-			"peek -> V or nil or empty",
-		}},
+		Info{"priority-queue", "a priority queue: least first", priorityQueueFunctions.lines()},
 		0, newPriorityQueue,
 	},
 	{
-		Info{"list", "a list that only grows", []string{"append V (add, push, write)", "read -> [V ...] (get, r)"}},
+		Info{"max-priority-queue", "a priority queue: greatest first", maxPriorityQueueFunctions.lines()},
+		0, newMaxPriorityQueue,
+	},
+	{
+		Info{"list", "a list that only grows", listFunctions.lines()},
 		0, newList,
 	},
 	{

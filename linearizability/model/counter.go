@@ -23,12 +23,7 @@ const (
 	counterRead
 )
 
-var counterVerbs = verbs{
-	"add": counterAdd, "inc": counterAdd, "incr": counterAdd, "increment": counterAdd,
-	"dec": counterSub, "decr": counterSub, "decrement": counterSub, "sub": counterSub,
-	"subtract": counterSub,
-	"read":     counterRead, "get": counterRead, "r": counterRead,
-}
+var counterVerbs = counterFunctions.verbs()
 
 func newCounter(o Options) Model {
 	n, _ := o.Init.Int()

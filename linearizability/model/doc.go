@@ -17,12 +17,12 @@
 // # For contributors: adding a model
 //
 //  1. Write Decode, which turns an operation into an [Action], and a [State]
-//     with Step. States are immutable, and equal states have equal keys. Accept
-//     the operation names of other tools too.
+//     with Step. States are immutable, and equal states have equal keys. List
+//     the usual names of its operations in words.go.
 //  2. Give it the [Shape] whose laws it obeys, or [Opaque]. A wrong shape gives
 //     wrong verdicts.
-//  3. Add it to the catalog with a description of its operations, which the
-//     command line's help prints.
+//  3. Add it to the catalog, which the command line's help prints, and to the
+//     table in docs/reference/history-models.md.
 //  4. Add an independent implementation to linearizability/generate. The
 //     differential test then compares every engine with brute force and with
 //     Porcupine.

@@ -26,10 +26,7 @@ const (
 	codeDelete
 )
 
-var kvVerbs = casRegisterVerbs.and(verbs{
-	"append": Append, "concat": Append,
-	"delete": kvDelete, "del": kvDelete, "remove": kvDelete,
-})
+var kvVerbs = kvFunctions.verbs()
 
 func newKV(o Options) Model {
 	m := &kv{init: o.Init, hasInit: o.HasInit, readings: readingsOf(o)}

@@ -10,10 +10,7 @@ import (
 // list is a list that only grows: an append register, or a log.
 type list struct{}
 
-var listVerbs = verbs{
-	"append": Append, "add": Append, "push": Append, "write": Append,
-	"read": ReadAll, "get": ReadAll, "r": ReadAll,
-}
+var listVerbs = listFunctions.verbs()
 
 func newList(Options) Model { return list{} }
 

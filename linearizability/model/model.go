@@ -61,17 +61,23 @@ type Shape uint8
 
 // The shapes, each with the Ops that the model's actions may have.
 const (
-	Opaque        Shape = iota // any; only Step is known
-	Register                   // Read, Write, CAS, CASFailed
-	Queue                      // Insert, Remove, RemoveEmpty, Read: first in, first out
-	Stack                      // Insert, Remove, RemoveEmpty, Read: last in, first out
-	PriorityQueue              // Insert, Remove, RemoveEmpty, Read: least first
-	Set                        // Insert, Remove, RemoveEmpty (absent), Contains, ReadAll
-	Log                        // Append, ReadAll: a list that only grows
-	Bag                        // Insert, Remove, RemoveEmpty: any value
-	Counter                    // Read, and Other, which adds the integer A; states are Summed
-	Transactions               // Other, of a Transactor: several registers at once
-	Revisions                  // Other, of model etcd
+	Opaque           Shape = iota // any; only Step is known
+	Register                      // Read, Write, CAS, CASFailed
+	Queue                         // Insert, Remove, RemoveEmpty, Read: first in, first out
+	Stack                         // Insert, Remove, RemoveEmpty, Read: last in, first out
+	PriorityQueue                 // Insert, Remove, RemoveEmpty, Read: least first
+	Set                           // Insert, Remove, RemoveEmpty (absent), Contains, ReadAll
+	Log                           // Append, ReadAll: a list that only grows
+	Bag                           // Insert, Remove, RemoveEmpty: any value
+	Counter                       // Read, and Other, which adds the integer A; states are Summed
+	Transactions                  // Other, of a Transactor: several registers at once
+	Revisions                     // Other, of model etcd
+	MaxPriorityQueue              // as PriorityQueue, but greatest first
+	// Bank has states that are a [Ledger]. Other moves the integer C from account
+	// A to account B, either of which is nil for money that enters or leaves.
+	// Read shows the balances in the map A. ReadAll also shows that all other
+	// accounts have the usual balance. A read whose B is not nil is impossible.
+	Bank
 )
 
 // Op is what an action does, in the terms of its model's shape.

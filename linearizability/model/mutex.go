@@ -21,10 +21,7 @@ const (
 	codeRelease
 )
 
-var lockVerbs = verbs{
-	"acquire": Insert, "lock": Insert, "try-lock": Insert, "try-acquire": Insert,
-	"release": Remove, "unlock": Remove,
-}
+var lockVerbs = mutexFunctions.verbs()
 
 func newMutex(Options) Model { return mutex{} }
 

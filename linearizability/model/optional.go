@@ -87,6 +87,12 @@ type Transactor interface {
 // Summed is a State that is an integer.
 type Summed interface{ Sum() int64 }
 
+// Ledger is a State of the shape [Bank].
+type Ledger interface {
+	// Balances returns the usual balance, and the accounts that have another.
+	Balances() (others []history.Entry, usual int64)
+}
+
 // Inferrer is a Model that can find its initial state in a history whose
 // recording began with an object already in use.
 type Inferrer interface {

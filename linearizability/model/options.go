@@ -14,9 +14,11 @@ import (
 type Options struct {
 	// Init is the initial value: any value for a register or a key; a map from
 	// registers to values, or one value for all registers, for a
-	// multi-register; an integer for a counter. It is used only if HasInit is
-	// true. The default is nil, and 0 for counters. A wrong initial value makes
-	// valid histories look invalid, and may hide violations at their beginning.
+	// multi-register; an integer for a counter; the balances by account, or one
+	// balance for all accounts, for a bank. It is used only if HasInit is true.
+	// The default is nil, and 0 for counters and accounts. A wrong initial value
+	// makes valid histories look invalid, and may hide violations at their
+	// beginning.
 	Init    history.Value
 	HasInit bool
 	// ObserveFailedCAS makes a failed compare-and-set mean that the value
@@ -30,6 +32,8 @@ type Options struct {
 	NilReadsUnknown bool
 	// Permits is the number of permits of a semaphore, 1 or more. 0 means 1.
 	Permits int
+	// NegativeBalances lets a read of a bank show an overdrawn account.
+	NegativeBalances bool
 }
 
 // errUnknown is wrapped by New's error for a name that no model has.
@@ -59,6 +63,13 @@ func (o Options) check(e entry) (wrong []string) {
 		add("it takes no initial value, got %s", o.Init)
 	case o.HasInit && e.takes&initIsInt != 0 && o.Init.Kind() != history.KindInt:
 		add("the initial value is an integer, got %s", o.Init)
+	case e.takes&takesBalances != 0:
+		if _, err := startOfBank(o.Init); err != nil {
+			add("the initial value is %s: %v", clip(o.Init), err)
+		}
+	}
+	if o.NegativeBalances && e.takes&takesBalances == 0 {
+		add("it has no balances that could be negative")
 	}
 	if o.ObserveFailedCAS && e.takes&takesCAS == 0 {
 		add("it has no cas whose failure could be observed")

@@ -10,43 +10,53 @@ func newPriorityQueue(Options) Model {
 	return &container{
 		name: "priority-queue", shape: PriorityQueue, expects: "insert, delete-min or peek",
 		insert: "insert", remove: "delete-min", empty: &heapState{},
-		verbs: verbs{
-			"insert": Insert, "add": Insert, "enqueue": Insert, "push": Insert, "put": Insert,
-			"offer":      Insert,
-			"delete-min": Remove, "remove-min": Remove, "extract-min": Remove, "remove": Remove,
-			"dequeue": Remove, "poll": Remove, "pop": Remove, "take": Remove,
-			peek: Read,
-		},
+		verbs: priorityQueueFunctions.verbs(),
 	}
 }
 
-// heapState is a multiset of values. The least value in the order of
-// history.Compare is removed first. The treap holds the number of copies of
-// each value.
+func newMaxPriorityQueue(Options) Model {
+	return &container{
+		name: "max-priority-queue", shape: MaxPriorityQueue, expects: "insert, delete-max or peek",
+		insert: "insert", remove: "delete-max", empty: &heapState{greatestFirst: true},
+		verbs: maxPriorityQueueFunctions.verbs(),
+	}
+}
+
+// heapState is a multiset of values, in the order of history.Compare. The treap
+// holds the number of copies of each value.
 type heapState struct {
-	counts *treap[int]
-	size   int
+	counts        *treap[int]
+	size          int
+	greatestFirst bool
+}
+
+// next returns the node of the value that is removed next, or nil.
+func (s *heapState) next() *treap[int] {
+	if s.greatestFirst {
+		return s.counts.greatest()
+	}
+	return s.counts.least()
 }
 
 func (s *heapState) Step(a Action) (State, bool) {
 	switch a.Op {
 	case Insert:
 		n, _ := s.counts.get(a.A)
-		return &heapState{s.counts.with(a.A, n+1), s.size + 1}, true
+		return &heapState{s.counts.with(a.A, n+1), s.size + 1, s.greatestFirst}, true
 	case Remove:
-		least := s.counts.least()
-		if least == nil {
+		next := s.next()
+		if next == nil {
 			return s, !a.Known
 		}
-		if a.Known && least.key != a.A {
+		if a.Known && next.key != a.A {
 			return s, false
 		}
-		if least.value > 1 {
-			return &heapState{s.counts.with(least.key, least.value-1), s.size - 1}, true
+		if next.value > 1 {
+			return &heapState{s.counts.with(next.key, next.value-1), s.size - 1, s.greatestFirst}, true
 		}
-		return &heapState{s.counts.without(least.key), s.size - 1}, true
+		return &heapState{s.counts.without(next.key), s.size - 1, s.greatestFirst}, true
 	case Read:
-		return s, s.size > 0 && s.counts.least().key == a.A
+		return s, s.size > 0 && s.next().key == a.A
 	case RemoveEmpty:
 		return s, s.size == 0
 	}

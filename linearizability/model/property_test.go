@@ -23,6 +23,7 @@ func newModel(t require.TestingT, name string) model.Model {
 // drawOperation draws an operation that a model understands, with small values.
 func drawOperation(t *rapid.T, name string) *history.Operation {
 	number := rapid.Map(rapid.Int64Range(0, 3), history.Int)
+	account := rapid.Map(rapid.Int64Range(0, 1), history.Int)
 	value := number
 	if name == "kv" {
 		value = rapid.SampledFrom([]history.Value{history.String(""), history.String("a"), history.String("ab"), history.Int(1), history.Nil})
@@ -37,7 +38,7 @@ func drawOperation(t *rapid.T, name string) *history.Operation {
 	}
 	some := func(label string) []history.Value { return rapid.SliceOfN(value, 0, 3).Draw(t, label) }
 	switch op.F {
-	case "read", "get", "dequeue", "pop", "delete-min":
+	case "read", "get", "dequeue", "pop", "delete-min", "delete-max":
 		op.Output = value.Draw(t, "output")
 		if op.F != "read" && rapid.IntRange(0, 2).Draw(t, "empty") == 0 {
 			op.Output = history.Nil
@@ -47,7 +48,14 @@ func drawOperation(t *rapid.T, name string) *history.Operation {
 			op.Output = history.Set(some("elements")...)
 		case "list":
 			op.Output = history.List(some("elements")...)
+		case "bank":
+			balance := rapid.Map(rapid.Int64Range(-1, 1), history.Int)
+			op.Output = history.List(balance.Draw(t, "first"), balance.Draw(t, "second"))
 		}
+	case "deposit", "withdraw":
+		op.Input = history.List(account.Draw(t, "account"), number.Draw(t, "amount"))
+	case "transfer":
+		op.Input = history.List(account.Draw(t, "from"), account.Draw(t, "to"), number.Draw(t, "amount"))
 	case "cas":
 		op.Input = history.List(value.Draw(t, "old"), value.Draw(t, "new"))
 	case "append":

@@ -10,15 +10,8 @@ func newQueue(Options) Model {
 	return &container{
 		name: "queue", shape: Queue, expects: "enqueue, dequeue or peek",
 		insert: "enqueue", remove: "dequeue", empty: &queueState{},
-		verbs: queueVerbs.and(verbs{peek: Read}),
+		verbs: queueFunctions.verbs(),
 	}
-}
-
-var queueVerbs = verbs{
-	"enqueue": Insert, "enq": Insert, "add": Insert, "push": Insert, "put": Insert,
-	"offer": Insert, "send": Insert, "insert": Insert,
-	"dequeue": Remove, "deq": Remove, "remove": Remove, "poll": Remove, "pop": Remove,
-	"take": Remove, "receive": Remove,
 }
 
 // queueState is a first-in-first-out queue: the values of front, followed by

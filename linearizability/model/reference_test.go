@@ -17,20 +17,23 @@ type reference interface {
 }
 
 var references = map[string]reference{
-	"register":        cellRef{},
-	"cas-register":    cellRef{},
-	"kv":              cellRef{},
-	"multi-register":  mapRef{},
-	"mutex":           lockRef{},
-	"fenced-mutex":    lockRef{fenced: true},
-	"semaphore":       permitsRef{},
-	"counter":         sumRef{},
-	"set":             bagRef{kind: "set"},
-	"queue":           bagRef{kind: "queue"},
-	"unordered-queue": anyRef{},
-	"stack":           bagRef{kind: "stack"},
-	"priority-queue":  bagRef{kind: "priority-queue"},
-	"list":            bagRef{kind: "list"},
+	"register":           cellRef{},
+	"cas-register":       cellRef{},
+	"kv":                 cellRef{},
+	"multi-register":     mapRef{},
+	"mutex":              lockRef{},
+	"fenced-mutex":       lockRef{fenced: true},
+	"semaphore":          permitsRef{},
+	"counter":            sumRef{},
+	"set":                bagRef{kind: "set"},
+	"queue":              bagRef{kind: "queue"},
+	"unordered-queue":    anyRef{},
+	"stack":              bagRef{kind: "stack"},
+	"priority-queue":     bagRef{kind: "priority-queue"},
+	"max-priority-queue": bagRef{kind: "max-priority-queue"},
+	"reentrant-mutex":    reentrantRef{},
+	"bank":               bankRef{},
+	"list":               bagRef{kind: "list"},
 }
 
 type cellRef struct{ value history.Value }
@@ -134,6 +137,47 @@ func (r lockRef) step(op *history.Operation) (reference, bool) {
 	return next, true
 }
 
+// reentrantRef has the process of each acquisition that is not released.
+type reentrantRef []int64
+
+func (r reentrantRef) key() string { return fmt.Sprint([]int64(r)) }
+
+func (r reentrantRef) step(op *history.Operation) (reference, bool) {
+	isOther := func(process int64) bool { return process != op.Process }
+	switch {
+	case slices.ContainsFunc(r, isOther), op.F == "release" && len(r) == 0:
+		return r, op.Status != history.OK
+	case op.F == "release":
+		return r[1:], true
+	}
+	return append(slices.Clone(r), op.Process), true
+}
+
+// bankRef has the balances of two accounts.
+type bankRef [2]int64
+
+func (r bankRef) key() string { return fmt.Sprint([2]int64(r)) }
+
+func (r bankRef) step(op *history.Operation) (reference, bool) {
+	var n []int64
+	for _, v := range slices.Concat(op.Input.Elems(), op.Output.Elems()) {
+		i, _ := v.Int()
+		n = append(n, i)
+	}
+	switch op.F {
+	case "deposit":
+		r[n[0]] += n[1]
+	case "withdraw":
+		r[n[0]] -= n[1]
+	case "transfer":
+		r[n[0]] -= n[2]
+		r[n[1]] += n[2]
+	default:
+		return r, op.Status != history.OK || r == bankRef(n) && min(r[0], r[1]) >= 0
+	}
+	return r, true
+}
+
 // permitsRef counts taken permits, of two.
 type permitsRef struct{ taken int64 }
 
@@ -173,7 +217,7 @@ type bagRef struct {
 
 func (r bagRef) key() string {
 	values := slices.Clone(r.values)
-	if r.kind == "set" || r.kind == "priority-queue" {
+	if r.kind == "set" || strings.HasSuffix(r.kind, "priority-queue") {
 		slices.SortFunc(values, history.Compare)
 	}
 	return history.List(values...).String()
@@ -199,6 +243,8 @@ func (r bagRef) step(op *history.Operation) (reference, bool) {
 		at = len(r.values) - 1
 	case "priority-queue":
 		at = slices.Index(r.values, slices.MinFunc(r.values, history.Compare))
+	case "max-priority-queue":
+		at = slices.Index(r.values, slices.MaxFunc(r.values, history.Compare))
 	}
 	if known && op.Output != r.values[at] {
 		return r, false
@@ -262,20 +308,23 @@ func (r anyRef) step(op *history.Operation) (reference, bool) {
 
 // functions are the functions of a model that its reference knows.
 var functions = map[string]string{
-	"register":        "read write",
-	"cas-register":    "read write cas",
-	"kv":              "get put append delete cas",
-	"multi-register":  "txn",
-	"mutex":           "acquire release",
-	"fenced-mutex":    "acquire release",
-	"semaphore":       "acquire release",
-	"counter":         "read add dec",
-	"set":             "read contains add remove",
-	"queue":           "enqueue dequeue",
-	"unordered-queue": "enqueue dequeue",
-	"stack":           "push pop",
-	"priority-queue":  "insert delete-min",
-	"list":            "append read",
+	"register":           "read write",
+	"cas-register":       "read write cas",
+	"kv":                 "get put append delete cas",
+	"multi-register":     "txn",
+	"mutex":              "acquire release",
+	"fenced-mutex":       "acquire release",
+	"semaphore":          "acquire release",
+	"counter":            "read add dec",
+	"set":                "read contains add remove",
+	"queue":              "enqueue dequeue",
+	"unordered-queue":    "enqueue dequeue",
+	"stack":              "push pop",
+	"priority-queue":     "insert delete-min",
+	"max-priority-queue": "insert delete-max",
+	"reentrant-mutex":    "acquire release",
+	"bank":               "transfer deposit withdraw read",
+	"list":               "append read",
 }
 
 func functionsOf(name string) []string { return strings.Fields(functions[name]) }

@@ -27,13 +27,8 @@ type readings struct {
 func readingsOf(o Options) readings { return readings{o.ObserveFailedCAS, o.NilReadsUnknown} }
 
 var (
-	registerVerbs = verbs{
-		"read": Read, "r": Read, "get": Read, "load": Read,
-		"write": Write, "w": Write, "put": Write, "set": Write, "assign": Write, "store": Write,
-	}
-	casRegisterVerbs = registerVerbs.and(verbs{
-		"cas": CAS, "compare-and-set": CAS, "compare-and-swap": CAS, "compare-exchange": CAS,
-	})
+	registerVerbs    = registerFunctions.verbs()
+	casRegisterVerbs = casRegisterFunctions.verbs()
 )
 
 func newRegister(o Options) Model {

@@ -13,6 +13,8 @@ type semaphore struct {
 	permits int64
 }
 
+var semaphoreVerbs = semaphoreFunctions.verbs()
+
 func newSemaphore(o Options) Model { return semaphore{int64(max(o.Permits, 1))} }
 
 func (semaphore) Name() string { return "semaphore" }
@@ -24,7 +26,7 @@ func (semaphore) Shape() Shape { return Opaque }
 // Decode puts the number of permits in A: the argument, or 1. It skips an
 // attempt that returned false.
 func (semaphore) Decode(op *history.Operation) (Action, error) {
-	verb, err := lockVerbs.find(op.F, mutexExpects)
+	verb, err := semaphoreVerbs.find(op.F, mutexExpects)
 	if err != nil || op.Status == history.Fail {
 		return Action{}, err
 	}

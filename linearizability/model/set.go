@@ -10,12 +10,7 @@ import (
 // set is a mathematical set.
 type set struct{}
 
-var setVerbs = verbs{
-	"add": Insert, "insert": Insert, "put": Insert,
-	"remove": Remove, "delete": Remove, "discard": Remove,
-	"contains": Contains, "has": Contains, "member": Contains, "contains?": Contains,
-	"read": ReadAll, "get": ReadAll, "elements": ReadAll,
-}
+var setVerbs = setFunctions.verbs()
 
 func newSet(Options) Model { return set{} }
 

@@ -11,11 +11,7 @@ func newStack(Options) Model {
 	return &container{
 		name: "stack", shape: Stack, expects: "push, pop or peek",
 		insert: "push", remove: "pop", empty: &stackState{},
-		verbs: verbs{
-			"push": Insert, "add": Insert, "put": Insert, "insert": Insert,
-			"pop": Remove, "remove": Remove, "poll": Remove, "take": Remove,
-			peek: Read,
-		},
+		verbs: stackFunctions.verbs(),
 	}
 }
 

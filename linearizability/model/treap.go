@@ -118,6 +118,17 @@ func (t *treap[V]) least() *treap[V] {
 	return t
 }
 
+// greatest returns the node with the greatest key, or nil.
+func (t *treap[V]) greatest() *treap[V] {
+	if t == nil {
+		return nil
+	}
+	for t.right != nil {
+		t = t.right
+	}
+	return t
+}
+
 // each calls f for all keys in order.
 func (t *treap[V]) each(f func(key history.Value, value V)) {
 	if t == nil {

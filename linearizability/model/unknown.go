@@ -22,6 +22,10 @@ func (m *sumCounter) WithUnknownInits(keys map[history.Value]bool) Model {
 	return &unknownInits{m, keys, unknownSum{}}
 }
 
+func (m *bank) WithUnknownInits(keys map[history.Value]bool) Model {
+	return &unknownInits{m, keys, unknownBalances{}}
+}
+
 // unknownInits is a model in which some keys may start with any value. It accepts
 // every history that some initial values explain, and may accept a few more, so
 // only its violations are verdicts.
@@ -119,3 +123,55 @@ func (s unknownSum) Step(a Action) (State, bool) {
 func (unknownSum) AppendKey(b []byte) []byte { return append(b, unknownKey...) }
 
 func (unknownSum) String() string { return "any value" }
+
+// unknownBalances is a bank before its first read of all accounts. It has the
+// balances of the accounts that other reads have shown.
+type unknownBalances struct{ shown *treap[int64] }
+
+func (s unknownBalances) Step(a Action) (State, bool) {
+	if a.Op == Other {
+		amount, _ := a.C.Int()
+		return s.add(a.A, -amount).add(a.B, amount), true
+	}
+	fits := a.B.IsNil()
+	s.shown.each(func(account history.Value, balance int64) {
+		found, isListed := a.A.Lookup(account)
+		n, _ := found.Int()
+		fits = fits && (n == balance || !isListed && a.Op == Read)
+	})
+	if !fits {
+		return s, false
+	}
+	if a.Op == ReadAll {
+		all, err := startOfBank(a.A)
+		return all, err == nil
+	}
+	for _, e := range a.A.Entries() {
+		balance, _ := e.Value.Int()
+		s.shown = s.shown.with(e.Key, balance)
+	}
+	return s, true
+}
+
+func (s unknownBalances) add(account history.Value, amount int64) unknownBalances {
+	if balance, isShown := s.shown.get(account); isShown {
+		return unknownBalances{s.shown.with(account, balance+amount)}
+	}
+	return s
+}
+
+func (s unknownBalances) AppendKey(b []byte) []byte {
+	b = append(b, unknownKey...)
+	s.shown.each(func(account history.Value, balance int64) {
+		b = history.Int(balance).AppendBinary(account.AppendBinary(b))
+	})
+	return b
+}
+
+func (s unknownBalances) String() string {
+	shown, _ := (&bankState{others: s.shown}).Balances()
+	if len(shown) == 0 {
+		return "any balances"
+	}
+	return history.Map(shown...).String() + " and any other balances"
+}

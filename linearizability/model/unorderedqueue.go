@@ -12,7 +12,7 @@ type unorderedQueue struct{ container }
 func newUnorderedQueue(Options) Model {
 	return &unorderedQueue{container{
 		name: "unordered-queue", shape: Bag, expects: "enqueue or dequeue",
-		insert: "enqueue", remove: "dequeue", empty: &bagState{}, verbs: queueVerbs,
+		insert: "enqueue", remove: "dequeue", empty: &bagState{}, verbs: unorderedQueueFunctions.verbs(),
 	}}
 }
 
@@ -74,11 +74,11 @@ func (s *bagState) Step(a Action) (State, bool) {
 
 func (s *bagState) AppendKey(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(s.taken))
-	return (&heapState{s.counts, s.size}).AppendKey(b)
+	return (&heapState{counts: s.counts, size: s.size}).AppendKey(b)
 }
 
 func (s *bagState) String() string {
-	text := (&heapState{s.counts, s.size}).String()
+	text := (&heapState{counts: s.counts, size: s.size}).String()
 	if s.taken > 0 {
 		text += " without " + history.Int(int64(s.taken)).String()
 	}

@@ -2,7 +2,6 @@ package model
 
 import (
 	"fmt"
-	"maps"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
@@ -10,13 +9,6 @@ import (
 
 // verbs maps the names that systems use for a model's functions to their meaning.
 type verbs map[string]Op
-
-// and returns the union of two tables.
-func (t verbs) and(more verbs) verbs {
-	all := maps.Clone(t)
-	maps.Copy(all, more)
-	return all
-}
 
 // find returns the meaning of the function f. Names may be written in camel
 // case or with underscores.

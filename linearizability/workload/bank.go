@@ -3,18 +3,19 @@ package workload
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
-// bank is the check of jepsen.tests.bank. Transfers move money between
+// jepsenBank is the check of jepsen.tests.bank. Transfers move money between
 // accounts, and reads return a map of all accounts to their balances. The check
 // ignores transfers: whatever they did, each read must show only accounts that
 // the first read showed, the same total, a balance for each account, and no
-// overdrawn account.
-var bank = check{
-	name:        "bank",
-	description: "every read of all accounts shows the same total, and no account is overdrawn",
+// overdrawn account. The model bank of package model also checks the transfers.
+var jepsenBank = check{
+	name:        "jepsen-bank",
+	description: "every read of all accounts shows the same total, and no account is overdrawn; transfers are not checked",
 	functions:   []string{"read", "transfer"},
 	untimed:     true,
 	judge:       judgeBank,
@@ -28,9 +29,14 @@ type standard struct {
 	given    bool  // total comes from Options
 }
 
+const onlyTotals = "only totals and overdrafts were checked, so a lost or repeated transfer passes; --model bank checks each transfer"
+
 func judgeBank(r *run) error {
 	reads := r.completed("read")
 	r.count("reads", len(reads))
+	if !slices.Contains(r.verdict.Notes, onlyTotals) {
+		r.verdict.Notes = append(r.verdict.Notes, onlyTotals)
+	}
 	want, err := r.bankStandard(reads)
 	if err != nil {
 		return err

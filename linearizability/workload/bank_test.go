@@ -15,7 +15,7 @@ func bankRead(balances history.Value) []history.Event {
 func TestBank(t *testing.T) {
 	ten := int64(10)
 	missing := history.Map(history.Entry{Key: num(0), Value: num(10)}, history.Entry{Key: num(1)})
-	runCases(t, "bank", []testCase{
+	runCases(t, "jepsen-bank", []testCase{
 		{name: "empty", want: want{outcome: engine.Undecided}},
 		{name: "transfer", events: events(
 			bankRead(accounts(10, 0)),
@@ -53,7 +53,7 @@ func TestBank(t *testing.T) {
 }
 
 func TestBankErrors(t *testing.T) {
-	runErrorCases(t, "bank", []errorCase{
+	runErrorCases(t, "jepsen-bank", []errorCase{
 		{name: "no map", events: bankRead(list(1, 2)), line: 2, msg: "found the list [1 2]"},
 		{name: "text", events: bankRead(history.Map(history.Entry{Key: num(7), Value: history.String("x")})), line: 2,
 			msg: `balance of account 7: expected a 64-bit integer, found the string "x"`},
@@ -63,7 +63,7 @@ func TestBankErrors(t *testing.T) {
 
 func TestBankOverflow(t *testing.T) {
 	for _, balances := range []history.Value{accounts(math.MaxInt64, 1), accounts(math.MinInt64, -1)} {
-		_, err := mustNew(t, "bank").Run(build(t, bankRead(balances)), Options{})
+		_, err := mustNew(t, "jepsen-bank").Run(build(t, bankRead(balances)), Options{})
 		requireError(t, err, "test:2: the balances sum to more than 64 bits hold")
 	}
 }

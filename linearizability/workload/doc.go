@@ -6,8 +6,8 @@
 //	verdict, err := check.Run(h, workload.Options{})
 //
 // [Names] lists the checks, and each has a description. From Jepsen come
-// adya-g2, bank, causal-reverse, jepsen-counter, jepsen-queue, jepsen-set,
-// long-fork, set-full, total-queue and unique-ids. From Maelstrom come
+// adya-g2, causal-reverse, jepsen-bank, jepsen-counter, jepsen-queue,
+// jepsen-set, long-fork, set-full, total-queue and unique-ids. From Maelstrom come
 // broadcast, echo, g-counter, g-set, kafka and pn-counter. The source of each
 // check describes how it differs from the original.
 //

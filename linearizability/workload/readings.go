@@ -32,7 +32,7 @@ func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 			a.Unexamined(&usual.History.Operations[i])
 		}
 	}
-	if c == &bank && o.Total == nil {
+	if c == &jepsenBank && o.Total == nil {
 		a.Assume(0, "the first read shows the total; --total sets it")
 	}
 	shown := usual

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,10 +25,10 @@ type Check interface {
 
 // Options change what checks require. The zero value has the defaults.
 type Options struct {
-	// Total is what the accounts of bank must sum to. If nil, it is the sum of
-	// the first read.
+	// Total is what the accounts of jepsen-bank must sum to. If nil, it is the
+	// sum of the first read.
 	Total *int64
-	// NegativeBalances lets accounts of bank be overdrawn.
+	// NegativeBalances lets accounts of jepsen-bank be overdrawn.
 	NegativeBalances bool
 	// GroupSize is the number of keys that each read of long-fork reads. If 0
 	// it is DefaultGroupSize.
@@ -94,7 +95,7 @@ type check struct {
 
 // checks are in alphabetical order.
 var checks = []*check{
-	&adyaG2, &bank, &broadcast, &causalReverse, &echo, &gCounter, &gSet, &jepsenCounter, &jepsenQueue, &jepsenSet, &kafka,
+	&adyaG2, &broadcast, &causalReverse, &echo, &gCounter, &gSet, &jepsenBank, &jepsenCounter, &jepsenQueue, &jepsenSet, &kafka,
 	&longFork, &pnCounter, &setFull, &totalQueue, &uniqueIDs,
 }
 
@@ -104,6 +105,9 @@ func New(name string) (Check, error) {
 		if c.name == name {
 			return c, nil
 		}
+	}
+	if name == "bank" {
+		return nil, errors.New(`unknown workload check "bank": use "jepsen-bank" to check only totals, or model.New("bank", ...) to check each transfer too`)
 	}
 	return nil, fmt.Errorf("unknown workload check %q: expected one of %s", name, strings.Join(Names(), ", "))
 }

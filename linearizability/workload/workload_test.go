@@ -14,7 +14,7 @@ import (
 )
 
 func TestNames(t *testing.T) {
-	const names = "adya-g2, bank, broadcast, causal-reverse, echo, g-counter, g-set, jepsen-counter, jepsen-queue, jepsen-set, kafka, " +
+	const names = "adya-g2, broadcast, causal-reverse, echo, g-counter, g-set, jepsen-bank, jepsen-counter, jepsen-queue, jepsen-set, kafka, " +
 		"long-fork, pn-counter, set-full, total-queue, unique-ids"
 	require.Equal(t, names, strings.Join(Names(), ", "))
 	for _, name := range Names() {
@@ -62,7 +62,7 @@ func TestLongValuesAreCut(t *testing.T) {
 	for i := range ns {
 		ns[i] = int64(i)
 	}
-	_, err := mustNew(t, "bank").Run(build(t, bankRead(list(ns...))), Options{})
+	_, err := mustNew(t, "jepsen-bank").Run(build(t, bankRead(list(ns...))), Options{})
 	require.ErrorContains(t, err, " (list of 1000)")
 	require.Less(t, len(err.Error()), 300)
 }

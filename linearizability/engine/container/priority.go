@@ -14,7 +14,8 @@ import (
 // PriorityQueue returns the engine named "priority-queue", which decides
 // priority queues that serve the least value first, by history.Compare, and
 // whose values differ. Apart from sorting the values it takes almost linear
-// time.
+// time. It also decides those that serve the greatest value first: for them,
+// "smaller" and "greater" change places in this file.
 //
 // # Theory
 //
@@ -60,8 +61,14 @@ func (priorityQueueEngine) Solve(ctx context.Context, p *engine.Problem) engine.
 	if why := ties(p); why != "" {
 		return engine.Result{Why: why}
 	}
-	return decide(ctx, p, "priority queue", model.PriorityQueue, solvePriority)
+	shape := model.PriorityQueue
+	if servesGreatest(p) {
+		shape = model.MaxPriorityQueue
+	}
+	return decide(ctx, p, "priority queue", shape, solvePriority)
 }
+
+func servesGreatest(p *engine.Problem) bool { return p.Model.Shape() == model.MaxPriorityQueue }
 
 // ties says which two different inserted values compare as equal, if there are
 // any.
@@ -143,6 +150,9 @@ func (in *instance) leastFirst() []int32 {
 		}
 	}
 	slices.SortFunc(list, byValue)
+	if servesGreatest(in.p) {
+		slices.Reverse(list)
+	}
 	sorted := make([]int32, len(list))
 	for rank := range list {
 		sorted[rank] = list[rank].k
@@ -185,10 +195,14 @@ func (in *instance) overtaken(smaller []int32, k int32) *violation {
 		use[s] = true
 	}
 	chain := in.chain(v.rem, func(k int) bool { return use[k] })
+	pattern, comparative := smallerInside, "smaller"
+	if servesGreatest(in.p) {
+		pattern, comparative = greaterInside, "greater"
+	}
 	return &violation{
-		pattern: smallerInside,
-		reason: fmt.Sprintf("%s took out %v, but all that time something smaller was inside: %s.",
-			in.p.Describe(v.remove), in.p.Action(v.insert).A, in.listValues(chain)),
+		pattern: pattern,
+		reason: fmt.Sprintf("%s took out %v, but all that time something %s was inside: %s.",
+			in.p.Describe(v.remove), in.p.Action(v.insert).A, comparative, in.listValues(chain)),
 		values: append(chain, v),
 	}
 }

@@ -17,6 +17,7 @@ const (
 	reorderedValues   = "reordered values"
 	noOutermost       = "no outermost value"
 	smallerInside     = "smaller value inside"
+	greaterInside     = "greater value inside"
 	unknownElement    = "read of an element never added"
 	repeatedElement   = "element read twice"
 	incomparableReads = "incomparable reads"

@@ -93,6 +93,10 @@ type hinted struct {
 
 // New returns an empty account of the named input.
 func New(name string, chosen history.Readings, s Subject) (*Account, error) {
+	// Jepsen's tests open the accounts of a bank before the history begins.
+	if s.Model != nil && s.Model.Shape() == model.Bank {
+		s.StartsEmpty = false
+	}
 	a := &Account{subject: s, stated: chosen, chosen: withoutRefinements(chosen), listed: history.History{Name: name}, byName: map[string]*function{}}
 	if s.Model != nil {
 		if m, err := model.New(s.Model.Name(), model.Options{}); err == nil && reflect.TypeOf(m) == reflect.TypeOf(s.Model) {

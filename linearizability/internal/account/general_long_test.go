@@ -47,7 +47,7 @@ func TestEveryModelFormatAndSpelling(t *testing.T) {
 			require.Contains(t, layouts, f, "the format needs a layout")
 			seen := map[string]bool{"": true}
 			for _, s := range spellings {
-				if n++; s.name != "plain" && !sample.Has(n/len(spellings)+n) {
+				if n++; s.name != "plain" && files[s.name] > 0 && !sample.Has(n/len(spellings)+n) {
 					continue
 				}
 				for _, v := range all {

@@ -28,11 +28,15 @@ var samples = map[string]string{
 	"counter":      `[add 1 1 2] [add 1 2 1 3] [add 9 :timeout] [add 3 5 3 4] [dec 1 4 5] [read nil 4 5 nil]`,
 	"set": `[add 5 true false] [add 5 false true] [contains 5 true false] [add 6 true false] [remove 5 true false] [remove 5 false true]
 		[add 7 :timeout] [read nil [6] [5 6] nil]`,
-	"queue":           `[enqueue 5 true false] [enqueue 6 true] [enqueue 7 :timeout] [dequeue nil 5 6 nil] [dequeue nil 6 5] [dequeue nil nil 6]`,
-	"unordered-queue": `[enqueue 5 true false] [enqueue 6 true] [dequeue nil 6 7 nil] [dequeue nil 5 6]`,
-	"stack":           `[push 5 true false] [push 6 true] [pop nil 6 5 nil] [pop nil 5 6] [pop nil nil 5]`,
-	"priority-queue":  `[insert 6 true false] [insert 5 true] [pop nil 5 6 nil] [pop nil 6 5]`,
-	"list":            `[append 5 true false] [append 6 true] [append 7 :timeout] [read nil [5 6] [6 5] [5] nil]`,
+	"queue":              `[enqueue 5 true false] [enqueue 6 true] [enqueue 7 :timeout] [dequeue nil 5 6 nil] [dequeue nil 6 5] [dequeue nil nil 6]`,
+	"unordered-queue":    `[enqueue 5 true false] [enqueue 6 true] [dequeue nil 6 7 nil] [dequeue nil 5 6]`,
+	"stack":              `[push 5 true false] [push 6 true] [pop nil 6 5 nil] [pop nil 5 6] [pop nil nil 5]`,
+	"priority-queue":     `[insert 6 true false] [insert 5 true] [pop nil 5 6 nil] [pop nil 6 5]`,
+	"max-priority-queue": `[insert 5 true false] [insert 6 true] [pop nil 6 5 nil] [pop nil 5 6]`,
+	"reentrant-mutex":    `[acquire nil true false] [acquire nil true false] [release nil true] [release nil true] [release nil false true]`,
+	"bank": `[deposit ["a" 5] true false] [transfer {"from" "a" "to" "b" "amount" 1} true false] [transfer ["a" "b" 2] :timeout]
+		[read nil {"a" 4 "b" 1} {"a" 5 "b" 0} {"a" 4 "b" 2}]`,
+	"list": `[append 5 true false] [append 6 true] [append 7 :timeout] [read nil [5 6] [6 5] [5] nil]`,
 	"etcd": `[txn {"then" [["put" "a" "1"]]} {"revision" 2}] [txn {"then" [["put" "a" "1"]]} {"revision" 3} {"revision" 2}]
 		[range {"key" "a"} {"revision" 3 "count" 1 "kvs" [["a" "1" 3 2]]} {"revision" 3 "count" 1 "kvs" [["a" "2" 3 2]]}
 		{"revision" 3 "count" 1 "kvs" [["a" "1" 2 2]]} {"revision" 3 "count" 1 "kvs" [["a" "1" 3 1]]} {"revision" 3 "count" 2 "kvs" [["a" "1" 3 2]]}]`,
@@ -43,7 +47,7 @@ var samples = map[string]string{
 		[txn [["r" 1 nil]] [["r" 1 [5]]] [["r" 1 []]] [["r" 1 [5 7]]]]`,
 
 	"adya-g2":        `[insert [1 [5 nil]] true] [insert [1 [nil 6]] :timeout true]`,
-	"bank":           `[read nil {"a" 5 "b" 5}] [transfer {"from" "a" "to" "b" "amount" 1} nil] [read nil {"a" 4 "b" 6} {"a" 4 "b" 5}]`,
+	"jepsen-bank":    `[read nil {"a" 5 "b" 5}] [transfer {"from" "a" "to" "b" "amount" 1} nil] [read nil {"a" 4 "b" 6} {"a" 4 "b" 5}]`,
 	"broadcast":      `[broadcast 5 nil] [broadcast 6 :timeout] [read nil [5] [] [5 7]]`,
 	"causal-reverse": `[write 5 nil] [write 6 nil] [read nil [5 6] [6]]`,
 	"echo":           `[echo "a" {"echo" "a"} {"echo" "b"}]`,

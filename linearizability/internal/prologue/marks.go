@@ -25,7 +25,7 @@ type choice struct {
 func (o *object) withMarks(old []call, inserted map[history.Value]bool) []Prologue {
 	repeats := slices.ContainsFunc(old, func(c call) bool { return inserted[c.action.A] })
 	choices := []choice{{old: old}}
-	if repeats && !o.AnyOrder && o.model.Shape() != model.PriorityQueue { // which compares values
+	if repeats && !o.AnyOrder && o.model.Shape() != model.PriorityQueue && o.model.Shape() != model.MaxPriorityQueue { // which compares values
 		choices = o.choices(old, inserted)
 	}
 	var all []Prologue

@@ -68,6 +68,7 @@ var finders = map[string]func(*object) []Prologue{
 	"mutex": (*object).holders, "fenced-mutex": (*object).holders, "semaphore": (*object).permits,
 	"queue": (*object).elements, "unordered-queue": (*object).elements, "stack": (*object).elements, "priority-queue": (*object).elements,
 	"set": (*object).members, "list": (*object).prefixes,
+	"max-priority-queue": (*object).elements, "reentrant-mutex": (*object).reentrantHolders, "bank": (*object).balances,
 }
 
 // Exists reports whether the built-in model of that name has prologues.

@@ -53,7 +53,7 @@ var (
 		logged,
 		{name: "maps", write: writeMaps},
 		stepLists,
-		{name: "transfers", write: writeTransfers, meanings: map[string]string{"model": "bank"}, onlyTotals: true},
+		{name: "transfers", write: writeTransfers, meanings: map[string]string{"model": "jepsen-bank"}, onlyTotals: true},
 	}
 )
 
