@@ -34,3 +34,21 @@ func TestHistoriesOfABankInUse(t *testing.T) {
 		require.NotEqual(t, engine.Invalid, v.Outcome, "seed %d", seed)
 	}
 }
+
+// The part is small and certified, however much came before it.
+func TestLostCallInLongHistory(t *testing.T) {
+	for name, lost := range map[string]string{"bank": "transfer", "reentrant-mutex": "release", "semaphore": "release"} {
+		o := generate.Options{Operations: 30_000, Clients: 3, Keys: map[string]int{"bank": 20}[name], Permits: 2}
+		h, err := generate.Random(rand.New(rand.NewPCG(1, 6)), name, o)
+		require.NoError(t, err)
+		const from = 25_000
+		at := from + slices.IndexFunc(h.Operations[from:], func(op history.Operation) bool { return op.F == lost && op.Status == history.OK })
+		h.Operations[at].Status = history.Fail
+		h.Readings = "initial=default"
+		v, err := linearizability.Check(t.Context(), newModel(t, name, smallOptions(name)), h, linearizability.Options{})
+		require.NoError(t, err)
+		require.Equal(t, engine.Invalid, v.Outcome, name)
+		require.True(t, v.Certified, v.Why)
+		require.Less(t, len(v.Failed.Witness.Ops), 64, name)
+	}
+}

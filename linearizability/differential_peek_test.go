@@ -3,6 +3,7 @@ package linearizability
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/anishathalye/porcupine"
@@ -16,10 +17,13 @@ import (
 // nextIn returns, for each model with a peek, the position of the value that it
 // serves next. The values are in the order of their insertion.
 var nextIn = map[string]func(values []int64) int{
-	"queue":          func([]int64) int { return 0 },
-	"stack":          func(values []int64) int { return len(values) - 1 },
-	"priority-queue": func(values []int64) int { return slices.Index(values, slices.Min(values)) },
+	"queue":              func([]int64) int { return 0 },
+	"stack":              func(values []int64) int { return len(values) - 1 },
+	"priority-queue":     func(values []int64) int { return slices.Index(values, slices.Min(values)) },
+	"max-priority-queue": func(values []int64) int { return slices.Index(values, slices.Max(values)) },
 }
+
+func engineOf(kind string) string { return strings.TrimPrefix(kind, "max-") }
 
 // applyToSlice executes op on a container that shares no code with package model.
 func applyToSlice(kind string, values []int64, op *history.Operation) (after []int64, result history.Value) {
@@ -116,14 +120,14 @@ func TestDifferentialPeek(t *testing.T) {
 				}
 				require.Equal(t, porcupineOnSlice(kind, h), o.truth == engine.Valid, "%+v", h.Operations)
 				n.add(o)
-				if !o.pending && !repeatsValue(h) {
-					require.Equal(t, o.truth, o.engines[kind], "the fast engine must decide %+v", h.Operations)
+				if !repeatsValue(h) {
+					require.Equal(t, o.truth, o.engines[engineOf(kind)], "the fast engine must decide %+v", h.Operations)
 				}
 			}
 			t.Logf("%d valid, %d invalid, decided by %v", n.valid, n.invalid, n.decided)
 			assert.Greater(t, n.valid, n.histories/5)
 			assert.Greater(t, n.invalid, n.histories/5)
-			assert.Greater(t, n.decided[kind], n.histories/2)
+			assert.Greater(t, n.decided[engineOf(kind)], n.histories/2)
 		})
 	}
 }
@@ -143,11 +147,10 @@ func TestPeekInLongHistories(t *testing.T) {
 					continue
 				}
 				h.Readings = oracleReadings(m)
-				v, err := Check(t.Context(), m, h, Options{Engines: []string{kind}, Memory: -1, Workers: 1})
+				v, err := Check(t.Context(), m, h, Options{Engines: []string{engineOf(kind)}, Memory: -1, Workers: 1})
 				require.NoError(t, err)
 				outcomes[v.Outcome]++
-				lostRemove := slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.F == "pop" && op.Status == history.Info })
-				if v.Outcome == engine.Undecided && (lostRemove || v.Vacuous()) {
+				if v.Outcome == engine.Undecided && v.Vacuous() {
 					require.NotContains(t, v.Why, "refused")
 					continue
 				}

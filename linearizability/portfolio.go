@@ -10,13 +10,13 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/engine/appends"
-	"github.com/tenet-go/tenet/linearizability/internal/bank"
 	"github.com/tenet-go/tenet/linearizability/engine/container"
 	"github.com/tenet-go/tenet/linearizability/engine/frontier"
 	"github.com/tenet-go/tenet/linearizability/engine/sequential"
 	"github.com/tenet-go/tenet/linearizability/engine/transactions"
 	"github.com/tenet-go/tenet/linearizability/engine/wgl"
 	"github.com/tenet-go/tenet/linearizability/engine/zones"
+	"github.com/tenet-go/tenet/linearizability/internal/bank"
 	"github.com/tenet-go/tenet/linearizability/internal/revisions"
 	"github.com/tenet-go/tenet/linearizability/model"
 )

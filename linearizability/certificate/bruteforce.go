@@ -66,9 +66,17 @@ func (s *search) place(state model.State, first, last, required int) bool {
 		return false
 	}
 	due := int64(history.Never) // the first return of an operation that must still be placed
+	optional := -1              // the last optional operation that was tried here
 	for i := first; i < len(s.ops) && s.ops[i].Call <= due; i++ {
 		if s.placed[i] {
 			continue
+		}
+		if s.ops[i].Optional {
+			// An equal one that was called earlier can take its place in any order.
+			if optional >= 0 && s.ops[optional].Action == s.ops[i].Action {
+				continue
+			}
+			optional = i
 		}
 		left := required
 		if !s.ops[i].Optional {

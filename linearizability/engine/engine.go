@@ -45,6 +45,9 @@ type Witness struct {
 	// Cut is a moment: operations called after it are left out, and those which
 	// returned after it count as pending. Never if nothing is cut.
 	Cut int32
+	// IsTight is true if a much smaller part is unlikely, so that the search for
+	// one would be wasted.
+	IsTight bool
 }
 
 // Engine decides problems. Engines are stateless and safe for concurrent use.

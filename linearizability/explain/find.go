@@ -27,7 +27,12 @@ func find(ctx context.Context, p *engine.Problem, decide Decide, w *engine.Witne
 	all := operations(p)
 	f := &found{}
 	s := &shrinker{ctx: ctx, p: p, decide: decide, part: part{ops: all, cut: history.Never}, failing: -1}
-	if raw, sure := s.asFound(w); sure {
+	raw, sure := s.asFound(w)
+	if w != nil && w.IsTight && (sure || s.holds(raw)) {
+		last := lastReturn(p, raw)
+		return &found{earliest: last, moment: p.Return[last], part: raw, failing: last, fromWitness: true}, nil
+	}
+	if sure {
 		f.fromWitness = true
 		if err := s.startFrom(f, raw); err != nil {
 			return nil, err
@@ -37,6 +42,9 @@ func find(ctx context.Context, p *engine.Problem, decide Decide, w *engine.Witne
 		}
 		f.part, f.failing = s.part, s.failing
 		return f, nil
+	}
+	if near, err := s.nearHint(w); near != nil || err != nil {
+		return near, err
 	}
 	var err error
 	if f.earliest, f.moment, f.exact, err = Earliest(ctx, p, decide, wrongBy(p, w)); err != nil {
@@ -53,6 +61,42 @@ func find(ctx context.Context, p *engine.Problem, decide Decide, w *engine.Witne
 	}
 	f.part, f.failing = s.part, s.failing
 	return f, nil
+}
+
+// nearHint looks for a violation of an accumulator just before the moment that the
+// engine has named. In a large problem, that saves deciding many long prefixes. It
+// returns nil if it finds none.
+func (s *shrinker) nearHint(w *engine.Witness) (*found, error) {
+	if w == nil || w.Cut == engine.Never || s.p.Len() <= largePrefix || !s.accumulates() {
+		return nil, nil
+	}
+	prefix := cutAt(s.p, operations(s.p), w.Cut)
+	near := &shrinker{ctx: s.ctx, p: s.p, decide: s.decide, part: prefix, failing: -1}
+	if err := near.recent(); err != nil || len(near.part.ops) == len(prefix.ops) {
+		return nil, err
+	}
+	if err := near.cutEarlier(); err != nil {
+		return nil, err
+	}
+	if err := near.run(); err != nil {
+		return nil, err
+	}
+	return &found{earliest: near.failing, moment: s.p.Return[near.failing], part: near.part, failing: near.failing}, nil
+}
+
+// cutEarlier moves the cut of a small part back, from return to return, while the
+// part stays in violation.
+func (s *shrinker) cutEarlier() error {
+	for {
+		s.failing = lastReturn(s.p, s.part)
+		before := lastReturn(s.p, part{s.part.ops, s.p.Operation(s.failing).Return - 1})
+		if before < 0 {
+			return nil
+		}
+		if accepted, err := s.accept(cutAt(s.p, s.part.ops, s.p.Return[before])); !accepted {
+			return err
+		}
+	}
 }
 
 // asFound returns the engine's witness as a part. sure is true if the brute

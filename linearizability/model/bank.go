@@ -30,12 +30,12 @@ func startOfBank(init history.Value) (*bankState, error) {
 	if usual, isAmount := money(init); isAmount || init.IsNil() {
 		return &bankState{usual: usual}, nil
 	}
-	entries, err := balancesIn(init)
+	balances, err := balancesIn(init)
 	if err != nil {
 		return nil, err
 	}
 	start := &bankState{}
-	for _, e := range entries {
+	for _, e := range balances.Entries() {
 		balance, isInt := e.Value.Int()
 		if !isInt {
 			return nil, fmt.Errorf("account %s has no balance", e.Key)

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"strconv"
@@ -90,17 +91,17 @@ func partsOf(v history.Value, names []string) (parts []history.Value, isComplete
 // decodeRead decodes a read that succeeded. Without an argument it is a read of
 // all accounts.
 func (m *bank) decodeRead(op *history.Operation) (Action, error) {
-	entries, err := balancesOfRead(op)
+	balances, err := balancesOfRead(op)
 	if err != nil {
 		return Action{}, fmt.Errorf("%s returned %s: %w", op.F, clip(op.Output), err)
 	}
-	a := Action{Op: Read, Known: true, ReadOnly: true, A: history.Map(entries...)}
+	a := Action{Op: Read, Known: true, ReadOnly: true, A: balances}
 	// A table with one column for values repeats the result as the argument.
 	repeatsResult := op.Input == op.Output && op.Input.Len() > 0
 	if op.Input.IsNil() || repeatsResult {
 		a.Op = ReadAll
 	}
-	for _, e := range entries {
+	for _, e := range balances.Entries() {
 		balance, isInt := e.Value.Int()
 		switch {
 		case !isInt:
@@ -113,7 +114,7 @@ func (m *bank) decodeRead(op *history.Operation) (Action, error) {
 }
 
 // balancesOfRead returns the accounts that a read shows, with their balances.
-func balancesOfRead(op *history.Operation) ([]history.Entry, error) {
+func balancesOfRead(op *history.Operation) (history.Value, error) {
 	asked, result := op.Input, op.Output
 	namesOne := !asked.IsNil() && asked.Kind() != history.KindList && asked.Kind() != history.KindSet && asked.Kind() != history.KindMap
 	namesSeveral := asked.Kind() == history.KindList && asked != result
@@ -123,7 +124,7 @@ func balancesOfRead(op *history.Operation) ([]history.Entry, error) {
 		result = history.Map(history.Entry{Key: asked, Value: result})
 	case namesSeveral && result.Kind() == history.KindList:
 		if asked.Len() != result.Len() {
-			return nil, fmt.Errorf("expected one balance for each of the accounts %s", clip(asked))
+			return history.Nil, fmt.Errorf("expected one balance for each of the accounts %s", clip(asked))
 		}
 		var entries []history.Entry
 		balances := result.Elems()
@@ -135,9 +136,9 @@ func balancesOfRead(op *history.Operation) ([]history.Entry, error) {
 	return balancesIn(result)
 }
 
-// balancesIn returns the entries of a map from accounts to balances. In a list,
-// the accounts are the positions, from 0. Each balance is an integer or nil.
-func balancesIn(v history.Value) ([]history.Entry, error) {
+// balancesIn returns a map from accounts to balances, each an integer or nil. In a
+// list, the accounts are the positions, from 0.
+func balancesIn(v history.Value) (history.Value, error) {
 	var entries []history.Entry
 	switch v.Kind() {
 	case history.KindMap:
@@ -147,27 +148,32 @@ func balancesIn(v history.Value) ([]history.Entry, error) {
 			entries = append(entries, history.Entry{Key: history.Int(int64(i)), Value: balance})
 		}
 	default:
-		return nil, fmt.Errorf("expected the balances by account, such as %s", `{"a" 100, "b" 50}`)
+		return history.Nil, errors.New(`expected the balances by account, such as {"a" 100, "b" 50}`)
 	}
-	seen := make(map[history.Value]bool, len(entries))
+	isSame := v.Kind() == history.KindMap
 	for i, e := range entries {
-		account := accountOf(e.Key)
-		if account.IsNil() || seen[account] {
-			return nil, fmt.Errorf("account %s: expected a different name for each account", clip(e.Key))
+		if e.Key.IsNil() {
+			return history.Nil, errAccountNames
 		}
-		seen[account] = true
-		entries[i].Key = account
-		if e.Value.IsNil() {
-			continue
+		entries[i].Key = accountOf(e.Key)
+		if balance, isAmount := money(e.Value); isAmount {
+			entries[i].Value = history.Int(balance)
+		} else if !e.Value.IsNil() {
+			return history.Nil, fmt.Errorf("account %s has %s: %s", clip(e.Key), clip(e.Value), expectedMoney)
 		}
-		balance, isAmount := money(e.Value)
-		if !isAmount {
-			return nil, fmt.Errorf("account %s has %s: %s", clip(e.Key), clip(e.Value), expectedMoney)
-		}
-		entries[i].Value = history.Int(balance)
+		isSame = isSame && entries[i] == e
 	}
-	return entries, nil
+	if isSame { // making the map again would take most of the time
+		return v, nil
+	}
+	balances := history.Map(entries...)
+	if balances.Len() != len(entries) {
+		return history.Nil, errAccountNames
+	}
+	return balances, nil
 }
+
+var errAccountNames = errors.New("expected a different name for each account")
 
 // accountOf returns one spelling for each account. JSON has to write the account
 // 7 as "7" where it is the key of a map, and EDN may write "a" as :a.

@@ -24,7 +24,7 @@ type bagEngine struct{}
 func (bagEngine) Name() string { return "unordered queue" }
 
 func (bagEngine) Solve(ctx context.Context, p *engine.Problem) engine.Result {
-	return decide(ctx, p, "unordered queue", model.Bag, solveBag)
+	return decide(ctx, p, "unordered queue", model.Bag, solveBag, demandsOfBag)
 }
 
 // What happens in a slot, in this order: values that were inserted in an
@@ -60,9 +60,6 @@ func solveBag(_ context.Context, in *instance) (order []int32, bad *violation) {
 	for k := range in.values {
 		v := &in.values[k]
 		slot := v.rem.lo
-		if v.remove == none { // in a later slot, more removes of unknown outcome can have removed it
-			slot = v.rem.hi
-		}
 		phase := removesNewer
 		if v.ins.hi < slot {
 			phase = removesOlder

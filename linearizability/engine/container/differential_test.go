@@ -31,13 +31,13 @@ type subject struct {
 }
 
 var subjects = []subject{
-	{"queue", container.Queue(), "queue", newBag(first), 8, 5, 100_000, 0.98, []string{
+	{"queue", container.Queue(), "queue", newBag(first), 8, 5, 100_000, 1, []string{
 		"removed but never inserted", "removed before inserted", "removed twice", "never empty", "reordered values",
 	}},
-	{"stack", container.Stack(), "stack", newBag(last), 8, 5, 100_000, 0.98, []string{
+	{"stack", container.Stack(), "stack", newBag(last), 8, 5, 100_000, 1, []string{
 		"removed but never inserted", "removed before inserted", "removed twice", "never empty", "no outermost value",
 	}},
-	{"priority-queue", container.PriorityQueue(), "priority-queue", newBag(least), 8, 5, 100_000, 0.98, []string{
+	{"priority-queue", container.PriorityQueue(), "priority-queue", newBag(least), 8, 5, 100_000, 1, []string{
 		"removed but never inserted", "removed before inserted", "removed twice", "never empty", "smaller value inside",
 	}},
 	{"set of elements", container.Set(), "set", newElements, 9, 9, 50_000, 0.93, []string{"removed but never inserted", "removed twice", "element in and out"}},
@@ -49,7 +49,7 @@ var subjects = []subject{
 		"read of an element never added", "element read twice", "incomparable reads", "read misses an element",
 		"read before it was added", "read shrank", "reordered elements",
 	}},
-	{"unordered queue", container.Bag(), "unordered-queue", newBag(someone), 8, 8, 100_000, 0.98, []string{
+	{"unordered queue", container.Bag(), "unordered-queue", newBag(someone), 8, 8, 100_000, 1, []string{
 		"removed but never inserted", "removed before inserted", "removed twice", "never empty",
 	}},
 }
@@ -118,6 +118,11 @@ func checkWitness(t *testing.T, p *engine.Problem, w *engine.Witness) {
 	require.NotNil(t, w)
 	require.NotEmpty(t, w.Pattern)
 	require.NotEmpty(t, w.Reason)
+	requireProof(t, p, w)
+}
+
+// requireProof verifies a witness by brute force.
+func requireProof(t *testing.T, p *engine.Problem, w *engine.Witness) {
 	cut := int64(history.Never)
 	ops := make([]int32, len(w.Ops))
 	for k, i := range w.Ops {

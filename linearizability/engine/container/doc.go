@@ -68,7 +68,7 @@
 //
 //   - load.go: values and their spans
 //   - empty.go: free slots, cuts, and what covers a slot that is not free
-//   - pending.go: removes of unknown outcome
+//   - pending.go, orphans.go, deadlines.go: removes of unknown outcome
 //   - peek.go: peeks
 //   - growth.go: sets and logs as a sequence of groups
 //   - witness.go: witnesses and the sentences about them

@@ -67,6 +67,9 @@ func (in *instance) neverEmpty(op int32) *violation {
 // slots of where, in order of time. It chooses among the values for which use
 // is true, which must be able to cover these slots.
 func (in *instance) chain(where span, use func(k int) bool) []value {
+	if where.hi < where.lo {
+		return nil
+	}
 	var near []value
 	for k := range in.values {
 		v := &in.values[k]

@@ -169,7 +169,7 @@ func TestUnknownRemoves(t *testing.T) {
 		"it came too late":     {[]history.Operation{op("dequeue", 2, 4, 5), open("dequeue", -1, 6)}, engine.Invalid},
 		"one of two took 1":    {[]history.Operation{open("dequeue", -1, 4), open("dequeue", -1, 5), op("dequeue", 2, 6, 7)}, engine.Valid},
 		"it took nothing":      {[]history.Operation{open("dequeue", -1, 4), op("dequeue", 1, 5, 6)}, engine.Valid},
-		"two lost, one taker":  {[]history.Operation{op("enqueue", 3, 4, 5), open("dequeue", -1, 6), op("dequeue", 3, 7, 8)}, engine.Undecided},
+		"two lost, one taker":  {[]history.Operation{op("enqueue", 3, 4, 5), open("dequeue", -1, 6), op("dequeue", 3, 7, 8)}, engine.Invalid},
 		"all others are known": {[]history.Operation{open("dequeue", -1, 4), op("dequeue", 2, 5, 6), op("dequeue", 1, 7, 8)}, engine.Invalid},
 	} {
 		h := &history.History{Operations: append(append([]history.Operation{}, lost...), c.more...)}

@@ -83,7 +83,7 @@ func withPeeks(p *engine.Problem, r engine.Result) engine.Result {
 		r.Order = order
 	case engine.Invalid:
 		// The engine's sentence would blame an insert or a remove for what a peek did.
-		r.Witness = &engine.Witness{Ops: andTheirPeeks(p, r.Witness.Ops), Cut: engine.Never}
+		r.Witness = &engine.Witness{Ops: andTheirPeeks(p, r.Witness.Ops), Cut: engine.Never, IsTight: r.Witness.IsTight}
 	case engine.Undecided:
 	}
 	return r

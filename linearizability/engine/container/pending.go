@@ -31,10 +31,9 @@ type solver func(ctx context.Context, in *instance) (order []int32, bad *violati
 // then be removed after all operations, or is removed by a remove of unknown
 // outcome, after the call of the first such remove. So if there is no order
 // although all these values can be removed at any time after that call, the
-// history is not linearizable. If there is an order, and the removes of unknown
-// outcome suffice for it, the history is linearizable. Otherwise the engine is
-// undecided.
-func decide(ctx context.Context, p *engine.Problem, name string, shape model.Shape, solve solver) engine.Result {
+// history is not linearizable. If there is an order, the search of orphans.go
+// decides which remove has taken which value.
+func decide(ctx context.Context, p *engine.Problem, name string, shape model.Shape, solve solver, find demander) engine.Result {
 	if why := applies(p, name, shape); why != "" {
 		return engine.Result{Why: why}
 	}
@@ -43,16 +42,16 @@ func decide(ctx context.Context, p *engine.Problem, name string, shape model.Sha
 	}
 	// Peeks change nothing, so a violation without them is one with them. The
 	// engines have sentences only for such violations.
-	r := decideLoaded(ctx, p, load, solve)
+	r := decideLoaded(ctx, p, load, solve, find)
 	hasPeeks := slices.ContainsFunc(p.Classes, func(a model.Action) bool { return a.Op == model.Read })
 	if r.Outcome == engine.Invalid || !hasPeeks {
 		return r
 	}
-	return withPeeks(p, decideLoaded(ctx, p, loadWithPeeks, solve))
+	return withPeeks(p, decideLoaded(ctx, p, loadWithPeeks, solve, find))
 }
 
 // decideLoaded solves the instance that load makes of p.
-func decideLoaded(ctx context.Context, p *engine.Problem, load func(*engine.Problem) (*instance, *violation, string), solve solver) engine.Result {
+func decideLoaded(ctx context.Context, p *engine.Problem, load func(*engine.Problem) (*instance, *violation, string), solve solver, find demander) engine.Result {
 	// Such an operation may have removed any value, so it cannot be left out
 	// together with a value.
 	unknownRemove := func(i int32) bool { return p.Action(i).Op == model.Remove && !p.Action(i).Known }
@@ -72,15 +71,26 @@ func decideLoaded(ctx context.Context, p *engine.Problem, load func(*engine.Prob
 	case len(in.pending) == 0 || !in.relax():
 		return invalid(p, bad, unknownRemove)
 	}
-	order, bad = solve(ctx, in)
+	_, bad = solve(ctx, in)
 	switch {
 	case ctx.Err() != nil:
 		return stopped(ctx)
 	case bad != nil:
 		return invalid(p, bad, unknownRemove)
 	}
-	if order, ok := in.assign(order); ok {
+	a := newAssignment(ctx, in, solve, find)
+	order, outcome := a.search(ctx)
+	switch {
+	case ctx.Err() != nil:
+		return stopped(ctx)
+	case outcome == engine.Valid:
 		return engine.Result{Outcome: engine.Valid, Order: order}
+	case outcome == engine.Invalid:
+		r := invalid(p, a.violation(), unknownRemove)
+		// The proof counts the orphans, so it needs them all.
+		const many = 16
+		r.Witness.IsTight = len(r.Witness.Ops) > many
+		return r
 	}
 	return engine.Result{Why: fmt.Sprintf("%d removes of unknown outcome may or may not explain the history", len(in.pending))}
 }
@@ -111,43 +121,4 @@ func (in *instance) relax() bool {
 		}
 	}
 	return found
-}
-
-// assign replaces the removes that no known operation did by removes of unknown
-// outcome, in order of their calls. Those after the last known remove are not
-// needed.
-func (in *instance) assign(order []int32) (assigned []int32, ok bool) {
-	p := in.p
-	last := -1
-	for k, op := range order {
-		if op >= 0 && p.Action(op).Op != model.Insert {
-			last = k
-		}
-		if op < 0 && len(in.peeks[^op]) > 0 { // a peek needs the values before it gone
-			last = k - 1
-		}
-	}
-	// latest[k] is the least return of the operations from place k on: an
-	// operation called before that moment can be in place k.
-	latest := make([]int32, len(order)+1)
-	latest[len(order)] = engine.Never
-	for k := len(order) - 1; k >= 0; k-- {
-		latest[k] = latest[k+1]
-		if op := order[k]; op >= 0 {
-			latest[k] = min(latest[k], p.Return[op])
-		}
-	}
-	left := in.pending
-	for k, op := range order {
-		switch {
-		case op >= 0:
-			assigned = append(assigned, op)
-		case k > last:
-		case len(left) == 0 || p.Call[left[0]] >= latest[k]:
-			return nil, false
-		default:
-			assigned, left = append(assigned, left[0]), left[1:]
-		}
-	}
-	return assigned, true
 }

@@ -65,7 +65,7 @@ func (priorityQueueEngine) Solve(ctx context.Context, p *engine.Problem) engine.
 	if servesGreatest(p) {
 		shape = model.MaxPriorityQueue
 	}
-	return decide(ctx, p, "priority queue", shape, solvePriority)
+	return decide(ctx, p, "priority queue", shape, solvePriority, demandsOfPriorityQueue)
 }
 
 func servesGreatest(p *engine.Problem) bool { return p.Model.Shape() == model.MaxPriorityQueue }

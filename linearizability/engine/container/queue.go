@@ -47,8 +47,8 @@ import (
 //
 // The engine is undecided if there are other operations than inserting,
 // removing and peeking, if a value is inserted twice, if the queue is not empty
-// at first, or if its context ends. It may be undecided if the answer depends on
-// removes of unknown outcome.
+// at first, or if its context ends. It also gives up if many ways to assign the
+// removes of unknown outcome have failed.
 func Queue() engine.Engine { return queueEngine{} }
 
 type queueEngine struct{}
@@ -56,7 +56,7 @@ type queueEngine struct{}
 func (queueEngine) Name() string { return "queue" }
 
 func (queueEngine) Solve(ctx context.Context, p *engine.Problem) engine.Result {
-	return decide(ctx, p, "queue", model.Queue, solveQueue)
+	return decide(ctx, p, "queue", model.Queue, solveQueue, demandsOfQueue)
 }
 
 func solveQueue(ctx context.Context, in *instance) (order []int32, bad *violation) {
@@ -94,35 +94,23 @@ func (in *instance) serve(ctx context.Context) (served []int32) {
 	served = make([]int32, 0, n)
 	taken := make([]bool, n)
 	reached := make([]int8, n) // how many sweeps have found that no other value has to come before it
-	// Values that no known operation removed wait for the others, so that as
-	// few of them as possible have to be removed early. This matters if removes
-	// of unknown outcome have to remove them.
-	var ready, waiting []int32
+	var ready []int32
 	for len(served) < n {
 		if len(served)&0xffff == 0 && ctx.Err() != nil {
 			return nil
 		}
 		for s := range sweeps {
 			for _, k := range sweeps[s].advance(taken) {
-				if reached[k]++; reached[k] < 2 {
-					continue
-				}
-				if in.values[k].remove != none {
+				if reached[k]++; reached[k] == 2 {
 					ready = append(ready, k)
-				} else {
-					waiting = append(waiting, k)
 				}
 			}
 		}
-		from := &ready
 		if len(ready) == 0 {
-			from = &waiting
-		}
-		if len(*from) == 0 {
 			return served
 		}
-		k := (*from)[len(*from)-1]
-		*from = (*from)[:len(*from)-1]
+		k := ready[len(ready)-1]
+		ready = ready[:len(ready)-1]
 		taken[k] = true
 		served = append(served, k)
 	}

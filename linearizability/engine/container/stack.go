@@ -50,7 +50,7 @@ type stackEngine struct{}
 func (stackEngine) Name() string { return "stack" }
 
 func (stackEngine) Solve(ctx context.Context, p *engine.Problem) engine.Result {
-	return decide(ctx, p, "stack", model.Stack, solveStack)
+	return decide(ctx, p, "stack", model.Stack, solveStack, demandsOfStack)
 }
 
 func solveStack(ctx context.Context, in *instance) (order []int32, bad *violation) {

@@ -18,6 +18,7 @@ const (
 	noOutermost       = "no outermost value"
 	smallerInside     = "smaller value inside"
 	greaterInside     = "greater value inside"
+	lostValues        = "lost values"
 	unknownElement    = "read of an element never added"
 	repeatedElement   = "element read twice"
 	incomparableReads = "incomparable reads"
@@ -33,6 +34,12 @@ type violation struct {
 	pattern, reason string
 	values          []value // with all their operations
 	ops             []int32 // others
+}
+
+// add adds the values and operations of another violation.
+func (v *violation) add(other *violation) {
+	v.values = append(v.values, other.values...)
+	v.ops = append(v.ops, other.ops...)
 }
 
 func (v *violation) operations() []int32 {

@@ -131,7 +131,7 @@ func (s *search) run(efforts []effort) engine.Result {
 		case s.err != nil:
 			return engine.Result{Why: s.err.Error()}
 		case len(next.configs) == 0 && next.isExact:
-			return engine.Result{Outcome: engine.Invalid, Witness: &engine.Witness{Cut: s.latestHorizon(current)}}
+			return engine.Result{Outcome: engine.Invalid, Witness: &engine.Witness{Cut: s.lastReturn(current)}}
 		case len(next.configs) == 0:
 			stuckAt = max(stuckAt, next.reads)
 			tries++
@@ -219,15 +219,21 @@ func (s *search) usageOf(counts []int32) *usage {
 	return u
 }
 
-// latestHorizon returns the moment by which each configuration of a level needs
-// another read.
-func (s *search) latestHorizon(l level) int32 {
-	var latest int32
+// lastReturn returns the moment by which all reads have returned that the
+// configurations of a level have placed, or could place next.
+func (s *search) lastReturn(l level) int32 {
+	end := 0
 	for _, c := range l.configs {
-		_, _, horizon := s.window(c)
-		latest = max(latest, horizon)
+		_, next, _ := s.window(c)
+		end = max(end, next)
 	}
-	return latest
+	var last int32
+	for _, i := range s.known[:end] {
+		if s.isRead(i) {
+			last = max(last, s.p.Return[i])
+		}
+	}
+	return last
 }
 
 // order returns the order of a configuration that has all reads.
