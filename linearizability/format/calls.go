@@ -31,6 +31,8 @@ type record struct {
 	// states that the result is a value.
 	stated  string
 	literal bool
+	// renamed has the name of the operation, if the mapping has replaced it.
+	renamed *history.Terms
 	// statedOK is true if the mapping calls a field a success, even a missing one.
 	statedOK bool
 	// ifRead is true if stated comes from an empty result, which only a read means anything by.
@@ -240,6 +242,7 @@ func (c *calls) setOperation(h *history.History, op *history.Operation, r *recor
 		applyStated(op, r.stated)
 	}
 	c.setVersion(op, r)
+	op.Terms = c.termsOf(r, op.F)
 	if separator := c.opts.Mapping.separator(); separator != "" {
 		splitCollection(op, separator)
 	}
@@ -273,6 +276,7 @@ func (c *calls) history() (*history.History, error) {
 		return nil, fail(c.name, 0, noResults(&c.ignored, "output"))
 	}
 	c.opts.clock = clocks[0].Kind()
+	c.opts.timeScale = clocks[0].Scale()
 	if c.usesDuration() {
 		c.opts.resolution = max(c.opts.resolution, c.resolution(clocks[0]))
 	}

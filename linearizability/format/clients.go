@@ -18,8 +18,9 @@ type clients struct {
 	process map[string]int64 // the current process p of each name, or ^p if it ended
 	name    map[int64]string // of each assigned process
 	first   map[int64]int64  // see [history.History.SameClient]
-	next    int64            // greater than every process so far
-	numbers int64            // greater than every number that the input used
+	terms   terms
+	next    int64 // greater than every process so far
+	numbers int64 // greater than every number that the input used
 }
 
 // resolve sets the process of an event. A name that only occurs in :info events

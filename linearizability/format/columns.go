@@ -445,6 +445,7 @@ func (c *calls) rename(r *record) (skips bool) {
 	if found {
 		c.opts.used.add(inOperations, name, meaning)
 		r.cells[roleOp] = history.String(meaning)
+		r.renamed = c.opts.clients.terms.ofWord(name, meaning)
 	}
 	return meaning == skipped
 }

@@ -60,6 +60,8 @@ type Options struct {
 	survey *survey
 	// clock is set by reading: the kind of times that the input has.
 	clock string
+	// timeScale is set by reading too; see [history.History.TimeScale].
+	timeScale int64
 	// resolution is set by reading, if calls have a duration: see calls.resolution.
 	resolution int64
 

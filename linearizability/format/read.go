@@ -160,6 +160,7 @@ func finish(h *history.History, info *Info, opts *Options) {
 	if opts.statements {
 		info.Model = modelOfStatements(h, opts.Mapping)
 	}
+	keepTerms(h, info.Format, opts)
 	opts.Mapping.finish(h, info)
 	info.note(opts.Mapping.unusedNote(opts.used))
 	info.note(opts.clients.legend())
@@ -203,6 +204,7 @@ func read(ctx context.Context, r io.Reader, name string, opts *Options) (h *hist
 	h, err = build(reader, opts)
 	if info = reader.Info(); reader.audit.fields != nil {
 		opts.clock = reader.audit.fields.Clock.Kind()
+		opts.timeScale = reader.audit.fields.Clock.Scale()
 	}
 	if err == nil && h.Untimed {
 		info.note("the input has completions but no invocations, so only the order within each process is known")

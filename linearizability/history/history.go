@@ -37,6 +37,8 @@ type Operation struct {
 	Process int64
 	// F is the name of the function called: read, write, enqueue...
 	F string
+	// Terms has the source's names for F and Process, if they differ. It may be nil.
+	Terms *Terms
 	// Key is the independent object on which the operation acted; nil if there
 	// is only one object.
 	Key Value
@@ -52,7 +54,8 @@ type Operation struct {
 	// are concurrent. Return is Never if Status is Info.
 	Call, Return int64
 	// CallTime and ReturnTime are the timestamps of the source in nanoseconds,
-	// or NoTime. They are for display; checkers use Call and Return.
+	// or NoTime; but see History.TimeScale. They are for display; checkers use
+	// Call and Return.
 	CallTime, ReturnTime int64
 	// CallLine and ReturnLine are the lines of the events in the input, from 1;
 	// 0 if unknown.
@@ -83,6 +86,9 @@ type History struct {
 	// Untimed is true if the source has no real-time order. Call and Return
 	// then only order the operations within each process.
 	Untimed bool
+	// TimeScale is 0 if CallTime and ReturnTime are nanoseconds. If nobody has
+	// stated their unit, they are the source's numbers multiplied by TimeScale.
+	TimeScale int64
 	// OneValue is true if the source is a table without separate fields for
 	// arguments and results. Input and Output are then unreliable for an
 	// operation that has both.

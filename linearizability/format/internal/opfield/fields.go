@@ -77,6 +77,15 @@ func (c *Clock) Kind() string {
 // not guessed.
 func (c *Clock) HasUnit() bool { return c.dates != nil || c.kind == withUnit }
 
+// Scale returns the factor by which Time multiplies numbers without a unit, or 0 if
+// the times have a unit.
+func (c *Clock) Scale() int64 {
+	if c.HasUnit() {
+		return 0
+	}
+	return max(c.Unit, 1)
+}
+
 // Expect announces a later time. If it has a fraction, then all numbers are
 // seconds, or a smaller unit if they are too large for seconds since 1970.
 // Otherwise integers are nanoseconds.
