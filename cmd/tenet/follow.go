@@ -164,6 +164,7 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	}
 	err = follow.Follow(ctx, checker, events, follow.Loop{All: c.all, Report: func(s follow.Status) { line.at(s.Events) }})
 	r.Notes = append(r.Notes, notesOf(reader.Notes())...)
+	r.timeScale = reader.TimeScale()
 	return checker, err
 }
 
@@ -228,6 +229,7 @@ const streamEngine = "stream"
 // violation adds the latest operations before a violation to the report.
 func (r *report) violation(v *follow.Violation) {
 	r.States, r.history = v.States, v.Recent
+	r.history.TimeScale = r.timeScale
 	if v.Key != history.Nil {
 		r.Key = v.Key.String()
 	}

@@ -40,7 +40,7 @@ func TestFollowFile(t *testing.T) {
 
 func TestFollowRefuses(t *testing.T) {
 	for flags, want := range map[string]string{
-		"-m jepsen-bank":                                 "does not apply to --model jepsen-bank",
+		"-m jepsen-bank":                          "does not apply to --model jepsen-bank",
 		"-m register --consistency sequential":    "checks linearizability only",
 		"-m register --engine zones":              "--engine does not apply",
 		"":                                        "cannot infer the model",

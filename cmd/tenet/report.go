@@ -64,6 +64,8 @@ type report struct {
 
 	// rivals are the other models that fit the operations, if Model was inferred.
 	rivals []string
+	// timeScale is the history.History.TimeScale of a stream.
+	timeScale int64
 	// isInferred is true if only the operations show the Model.
 	isInferred bool
 	// presumesEmptyText is true if keys start as "" only because of the format.
@@ -80,7 +82,10 @@ type report struct {
 
 // operation is an operation in a report.
 type operation struct {
-	Process    int64         `json:"process"`
+	Process int64 `json:"process"`
+	// Client and Word are the input's names for Process and F, if they differ.
+	Client     string        `json:"client,omitempty"`
+	Word       string        `json:"word,omitempty"`
 	F          string        `json:"f"`
 	Input      history.Value `json:"input"`
 	Output     history.Value `json:"output"`
@@ -146,7 +151,9 @@ func notesOf(text string) []string {
 
 func (r *report) operation(i int32) operation {
 	op := &r.history.Operations[i]
+	terms := cmp.Or(op.Terms, &history.Terms{})
 	return operation{
+		Client: terms.Client, Word: terms.Word,
 		Process: op.Process, F: op.F, Input: op.Input, Output: op.Output, Status: op.Status.String(),
 		CallLine: op.CallLine, ReturnLine: op.ReturnLine, Pending: r.pending[i],
 	}

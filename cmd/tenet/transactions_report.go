@@ -113,6 +113,8 @@ type refutationReport struct {
 // transactionOperation is a transaction in a report.
 type transactionOperation struct {
 	Process int64 `json:"process"`
+	// Client is the input's name for Process, if it differs.
+	Client string `json:"client,omitempty"`
 	// F and Key are set for single operations. A transaction has them in its
 	// value.
 	F          string         `json:"f,omitempty"`
@@ -237,6 +239,9 @@ func (l *anomalyList) place(t int32) int {
 	source := l.history.Source.At(l.history.Txns[t].Source)
 	o := transactionOperation{
 		Process: source.Process, Value: source.Input, Status: source.Status.String(), CallLine: source.CallLine, ReturnLine: source.ReturnLine,
+	}
+	if source.Terms != nil {
+		o.Client = source.Terms.Client
 	}
 	if source.Status == history.OK && !source.Output.IsNil() {
 		o.Value = source.Output

@@ -70,11 +70,14 @@ func checkOrder(m model.Model, h *history.History, index, order []int32, inTime 
 		state = next
 	}
 	for at, i := range index {
+		if placed[at] {
+			continue
+		}
 		op, err := read(m, h, i, history.Never)
 		if err != nil {
 			return err
 		}
-		if !placed[at] && !op.Optional {
+		if !op.Optional {
 			return fmt.Errorf("order: operation %d is missing", i)
 		}
 	}

@@ -8,17 +8,17 @@ import (
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
-// Describe names operation i in a sentence: what it did, its process, and its
-// line in the input if that is known.
+// Describe names operation i in a sentence: what it did and its client, in the
+// words of the input, and its line there if that is known.
 func (p *Problem) Describe(i int32) string {
 	op := p.Operation(i)
-	text := Shorten(model.Describe(p.Model, *p.Action(i)))
-	process := fmt.Sprintf("process %d", op.Process)
-	text = strings.TrimSuffix(text, " by "+process) // as locks say it
+	who := op.Who()
+	text := model.DescribeAs(p.Model, *p.Action(i), op)
+	text = Shorten(strings.TrimSuffix(text, " by "+who)) // as locks say it
 	if op.CallLine > 0 {
-		return fmt.Sprintf("%s (%s, line %d)", text, process, op.CallLine)
+		return fmt.Sprintf("%s (%s, line %d)", text, who, op.CallLine)
 	}
-	return fmt.Sprintf("%s (%s)", text, process)
+	return fmt.Sprintf("%s (%s)", text, who)
 }
 
 // Shorten keeps sentences about long values readable: of more than 80 bytes it

@@ -210,9 +210,9 @@ func (r *prover) missed(reader, writer *transaction) (history.Entry, bool) {
 func (r *prover) name(t *transaction) string {
 	op := r.p.Operation(t.op)
 	if op.CallLine <= 0 {
-		return fmt.Sprintf("process %d", op.Process)
+		return op.Who()
 	}
-	return fmt.Sprintf("process %d (line %d)", op.Process, op.CallLine)
+	return fmt.Sprintf("%s (line %d)", op.Who(), op.CallLine)
 }
 
 // entry returns a text such as `"alice" = 100`, or only the value of a counter.

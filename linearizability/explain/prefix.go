@@ -115,7 +115,7 @@ func moments(p *engine.Problem, ops []int32, pending func(i int32) bool) (calls,
 // to a file and checked. The model should not skip any of the operations, since
 // a failed operation counts as pending if it returned after the cut.
 func SubHistory(h *history.History, ops []int32, cut int64) *history.History {
-	sub := &history.History{Name: h.Name}
+	sub := &history.History{Name: h.Name, TimeScale: h.TimeScale}
 	sorted := slices.Clone(ops)
 	slices.Sort(sorted)
 	for _, i := range slices.Compact(sorted) {

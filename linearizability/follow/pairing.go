@@ -75,6 +75,9 @@ func (p *pairing) invoke(e history.Event, position int64) *operation {
 	op := &operation{Operation: *p.builder.Operation(place), number: p.operations}
 	p.operations++
 	op.Call, op.CallTime = position, e.Time
+	if e.Client != "" {
+		op.Terms = &history.Terms{Client: e.Client}
+	}
 	if e.HasProcess {
 		p.open[e.Process] = op
 	} else {

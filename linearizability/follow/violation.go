@@ -39,8 +39,8 @@ func (c *Checker) violation(o *object, death *frontier.Death) *Violation {
 	v := &Violation{Key: o.key, Operation: op.Operation, States: death.States}
 	v.Recent, v.Complete = o.latest(c.options.Name, c.options.Recent)
 	cutAt(v.Recent, op.Return)
-	what := fmt.Sprintf("%sno order explains that process %d's %s%s had returned: ",
-		of(o.key), op.Process, model.Describe(c.model, op.action), lines(op))
+	what := fmt.Sprintf("%sno order explains that %s's %s%s had returned: ",
+		of(o.key), op.Who(), model.DescribeAs(c.model, op.action, &op.Operation), lines(op))
 	const shown = 5
 	states := slices.Clone(death.States)
 	if len(states) > shown {

@@ -252,10 +252,19 @@ func (v Value) Entries() []Entry {
 // Lookup returns the value of key in the map v, and whether v is a map that has
 // it.
 func (v Value) Lookup(key Value) (Value, bool) {
-	for _, e := range v.Entries() {
-		if e.Key == key {
-			return e.Value, true
+	if v.Kind() != KindMap {
+		return Nil, false
+	}
+	// Comparing encodings saves making a Value of every key and value.
+	wanted := key.AppendBinary(make([]byte, 0, 64))
+	n, rest := v.flatLen()
+	for range n / 2 {
+		afterKey := skip(rest)
+		if rest[:len(rest)-len(afterKey)] == string(wanted) {
+			found, _ := decode(afterKey)
+			return found, true
 		}
+		rest = skip(afterKey)
 	}
 	return Nil, false
 }

@@ -152,6 +152,6 @@ func whyInitial(f initial.Find, of string) string {
 	if f.Op.ReturnLine > 0 {
 		where = fmt.Sprintf(" (line %d)", f.Op.ReturnLine)
 	}
-	return fmt.Sprintf("the initial value%s is %s: process %d found it%s before anything could have written it",
-		of, clip(f.Value), f.Op.Process, where)
+	return fmt.Sprintf("the initial value%s is %s: %s found it%s before anything could have written it",
+		of, clip(f.Value), f.Op.Who(), where)
 }

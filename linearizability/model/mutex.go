@@ -39,7 +39,8 @@ func (mutex) Init() State { return &mutexState{token: math.MinInt64} }
 func (mutex) Shape() Shape { return Opaque }
 
 // Decode puts the process in A and, for the fenced mutex, the token of an
-// acquisition in B. It skips an attempt that returned false.
+// acquisition in B. C is the input's name for the client, if it has one. Decode
+// skips an attempt that returned false.
 func (m mutex) Decode(op *history.Operation) (Action, error) {
 	verb, err := lockVerbs.find(op.F, mutexExpects)
 	if err != nil || op.Status == history.Fail {
@@ -50,6 +51,9 @@ func (m mutex) Decode(op *history.Operation) (Action, error) {
 		return Action{}, nil
 	}
 	a := Action{Op: Other, Code: codeRelease, Known: known, A: history.Int(op.Process)}
+	if op.Terms != nil && op.Terms.Client != "" {
+		a.C = history.String(op.Who())
+	}
 	if verb == Insert {
 		a.Code = codeAcquire
 		if m.fenced && known {
@@ -82,11 +86,19 @@ func (m mutex) Describe(a Action) string {
 	case a.Op != Other:
 		return "nothing"
 	case a.Code == codeRelease:
-		return fmt.Sprintf("release by process %s", a.A)
+		return "release by " + clientText(a.A, a.C)
 	case a.B.IsNil():
-		return fmt.Sprintf("acquire by process %s", a.A)
+		return "acquire by " + clientText(a.A, a.C)
 	}
-	return fmt.Sprintf("acquire by process %s -> token %s", a.A, a.B)
+	return fmt.Sprintf("acquire by %s -> token %s", clientText(a.A, a.C), a.B)
+}
+
+// clientText names the client of a lock's action, given its A and C.
+func clientText(process, name history.Value) string {
+	if text, isNamed := name.Text(); isNamed {
+		return text
+	}
+	return "process " + process.String()
 }
 
 // mutexState says which process holds the lock, if any, and the smallest value
@@ -95,6 +107,7 @@ func (m mutex) Describe(a Action) string {
 type mutexState struct {
 	held   bool
 	holder history.Value
+	name   history.Value // of the holder; only for String
 	token  int64
 }
 
@@ -120,7 +133,7 @@ func (s *mutexState) Step(a Action) (State, bool) {
 			token++
 		}
 	}
-	return &mutexState{held: true, holder: a.A, token: token}, true
+	return &mutexState{held: true, holder: a.A, name: a.C, token: token}, true
 }
 
 func (s *mutexState) AppendKey(b []byte) []byte {
@@ -134,7 +147,7 @@ func (s *mutexState) AppendKey(b []byte) []byte {
 func (s *mutexState) String() string {
 	text := "free"
 	if s.held {
-		text = "held by process " + s.holder.String()
+		text = "held by " + clientText(s.holder, s.name)
 	}
 	if s.token != math.MinInt64 {
 		text += fmt.Sprintf(", last token %d", s.token)

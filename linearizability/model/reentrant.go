@@ -21,6 +21,7 @@ func (reentrantMutex) Init() State { return reentrantState{} }
 // zero value is a free lock.
 type reentrantState struct {
 	holder history.Value
+	name   history.Value // of the holder; only for String
 	holds  uint64
 }
 
@@ -30,11 +31,11 @@ func (s reentrantState) Step(a Action) (State, bool) {
 	case a.Op != Other:
 		return s, false
 	case a.Code == codeAcquire && (isHolder || s.holds == 0):
-		return reentrantState{a.A, s.holds + 1}, true
+		return reentrantState{a.A, a.C, s.holds + 1}, true
 	case a.Code == codeRelease && isHolder && s.holds == 1:
 		return reentrantState{}, true
 	case a.Code == codeRelease && isHolder:
-		return reentrantState{s.holder, s.holds - 1}, true
+		return reentrantState{s.holder, s.name, s.holds - 1}, true
 	}
 	// A call of unknown outcome may have been refused.
 	return s, !a.Known
@@ -49,7 +50,7 @@ func (s reentrantState) String() string {
 	case 0:
 		return "free"
 	case 1:
-		return "held by process " + s.holder.String()
+		return "held by " + clientText(s.holder, s.name)
 	}
-	return fmt.Sprintf("held %d times by process %s", s.holds, s.holder)
+	return fmt.Sprintf("held %d times by %s", s.holds, clientText(s.holder, s.name))
 }

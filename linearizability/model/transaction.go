@@ -76,25 +76,36 @@ func parseTransaction(v history.Value, invoked bool) ([]access, error) {
 	if v.Kind() != history.KindList {
 		return nil, fmt.Errorf("txn takes a list of [:read k v] and [:write k v], got %s", clip(v))
 	}
-	micro := v.Elems()
-	accesses := make([]access, len(micro))
-	for i, m := range micro {
-		e := m.Elems()
-		short := invoked && len(e) == 2 // an invoked read needs no value
-		if short {
-			e = append(e, history.Nil)
+	// A cursor makes no Value of each micro-operation, which would take most of the time.
+	micros := v.Cursor()
+	accesses := make([]access, micros.Len())
+	for i := range accesses {
+		micro, _ := micros.List()
+		var isValid bool
+		if accesses[i], isValid = parseAccess(micro, invoked); !isValid {
+			return nil, fmt.Errorf("micro-operation %s: expected [:read k v] or [:write k v]", clip(v.Elems()[i]))
 		}
-		if m.Kind() != history.KindList || len(e) != 3 {
-			return nil, fmt.Errorf("micro-operation %s: expected [:read k v] or [:write k v]", clip(m))
-		}
-		f, _ := e[0].Text()
-		verb, err := accessVerbs.find(f, ":read or :write")
-		if err != nil || short && verb == Write {
-			return nil, fmt.Errorf("micro-operation %s: expected [:read k v] or [:write k v]", clip(m))
-		}
-		accesses[i] = access{verb == Write, e[1], e[2]}
 	}
 	return accesses, nil
+}
+
+// parseAccess reads [:read k v] or [:write k v].
+func parseAccess(micro history.Cursor, invoked bool) (a access, isValid bool) {
+	short := invoked && micro.Len() == 2 // an invoked read needs no value
+	if micro.Len() != 3 && !short {
+		return a, false
+	}
+	f, _ := micro.Text()
+	verb, err := accessVerbs.find(f, ":read or :write")
+	if err != nil || short && verb == Write {
+		return a, false
+	}
+	a.write = verb == Write
+	a.register = micro.Value()
+	if !short {
+		a.value = micro.Value()
+	}
+	return a, true
 }
 
 // effect is a transaction as a whole: the values that it found in registers

@@ -3,7 +3,6 @@ package page
 import (
 	"fmt"
 	"math"
-	"strconv"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
@@ -68,7 +67,7 @@ func (l lane) name() string {
 	case !l.first:
 		return ""
 	}
-	return "process " + strconv.FormatInt(l.process, 10)
+	return l.client
 }
 
 // chart draws ops. In the picture of the failing part, operations that were
@@ -158,7 +157,7 @@ func (p *Page) bar(b *box, witness, failing bool, number int, times clock) bar {
 // title describes an operation in one line, for the tool tip and for screen
 // readers.
 func (p *Page) title(op *history.Operation, cut bool, times clock) string {
-	s := fmt.Sprintf("%s, process %d, %s", label(op, cut, true), op.Process, outcome(op, cut))
+	s := fmt.Sprintf("%s, %s, %s", label(op, cut, true), op.Who(), outcome(op, cut))
 	if op.CallLine > 0 {
 		s += fmt.Sprintf(", called in line %d", op.CallLine)
 		if op.ReturnLine > 0 {

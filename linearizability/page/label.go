@@ -32,7 +32,7 @@ func label(op *history.Operation, open, withKey bool) string {
 	if withKey && !op.Key.IsNil() {
 		b.WriteString(show(op.Key) + ": ")
 	}
-	b.WriteString(display.Clean(op.F))
+	b.WriteString(op.Word())
 	status := op.Status
 	if open && status == history.OK {
 		status = history.Info
@@ -127,12 +127,14 @@ func transition(op *history.Operation) (from, to string, is bool) {
 type clock struct {
 	start, end int64
 	known      bool
+	// scale is History.TimeScale.
+	scale int64
 }
 
 // times finds the range of the history's times. They are known if every
 // invocation has one and they are not all the same.
 func (p *Page) times() clock {
-	c := clock{start: math.MaxInt64, end: math.MinInt64}
+	c := clock{start: math.MaxInt64, end: math.MinInt64, scale: p.History.TimeScale}
 	if p.Node != nil {
 		c.start = 0
 	}
@@ -155,7 +157,15 @@ func (c clock) at(t int64) string {
 	if !c.known || t == history.NoTime {
 		return ""
 	}
-	return duration(t - c.start)
+	return c.span(t - c.start)
+}
+
+// span writes a difference of times, with a unit only if the input has stated one.
+func (c clock) span(d int64) string {
+	if c.scale != 0 {
+		return display.Scaled(d, c.scale)
+	}
+	return duration(d)
 }
 
 // duration writes nanoseconds in a unit that fits, with three decimals.

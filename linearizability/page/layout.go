@@ -77,9 +77,10 @@ type box struct {
 // lane is a row of the picture.
 type lane struct {
 	process int64
-	shared  bool // by several processes
-	first   bool // of its process's lanes
-	failing bool // the failing part has operations of the process
+	client  string // its name, or "process 3"
+	shared  bool   // by several processes
+	first   bool   // of its process's lanes
+	failing bool   // the failing part has operations of the process
 }
 
 // plan says what is to be laid out.
@@ -96,16 +97,21 @@ type plan struct {
 func (pl *plan) layout() *layout {
 	l := &layout{boxes: make(map[int32]*box, len(pl.ops))}
 	shared := pl.shareLanes()
+	names := map[int64]string{}
 	for _, i := range pl.ops {
 		b := &box{op: i, open: pl.open(i), label: pl.label(i)}
 		if !shared {
-			b.group = pl.history.Operations[i].Process
+			b.group = pl.group(i)
+			names[b.group] = laneName(&pl.history.Operations[i])
 		}
 		l.boxes[i] = b
 	}
 	l.events = pl.collect()
 	l.stack()
 	l.number(pl.failing, shared)
+	for k := range l.lanes {
+		l.lanes[k].client = names[l.lanes[k].process]
+	}
 	l.left = 10 + l.nameWidth()
 	pl.countHidden(l.events)
 	l.position(pl.gap)
@@ -113,11 +119,28 @@ func (pl *plan) layout() *layout {
 	return l
 }
 
+// group returns the process in whose lanes an operation is drawn. If the input calls
+// several processes by one name, as after a timeout, that is the first of them.
+func (pl *plan) group(i int32) int64 {
+	op := &pl.history.Operations[i]
+	if first, isAdditional := pl.history.SameClient[op.Process]; isAdditional && op.Terms != nil {
+		return first
+	}
+	return op.Process
+}
+
+func laneName(op *history.Operation) string {
+	if client, isName := op.Client(); isName {
+		return client
+	}
+	return op.Who()
+}
+
 // shareLanes reports whether there are too many processes to give each a lane.
 func (pl *plan) shareLanes() bool {
 	processes := map[int64]bool{}
 	for _, i := range pl.ops {
-		processes[pl.history.Operations[i].Process] = true
+		processes[pl.group(i)] = true
 	}
 	return len(processes) > maxLanes
 }

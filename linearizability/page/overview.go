@@ -55,7 +55,7 @@ func (p *Page) overview(failing, drawn []int32) *overview {
 		at = func(i int32) float64 {
 			return (float64(p.History.Operations[i].CallTime) - float64(times.start)) / span
 		}
-		o.Start, o.End = "0 s", times.at(times.end)
+		o.Start, o.End = times.span(0), times.at(times.end)
 		o.Caption = "The whole history, " + display.Plural(n, "operation") + " by time of their calls"
 	}
 	o.fill(p.History, at, buckets)

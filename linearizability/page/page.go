@@ -133,6 +133,7 @@ func Write(w io.Writer, p Page) error {
 }
 
 func (p *Page) document() *document {
+	times := p.times()
 	d := &document{
 		Title:   p.heading(),
 		Verdict: p.Verdict,
@@ -140,7 +141,7 @@ func (p *Page) document() *document {
 		Reason:  sentence(p.Reason),
 		Facts:   p.facts(),
 		Command: display.Clean(p.Command),
-		Caption: p.caption(),
+		Caption: p.caption(times),
 		Part:    p.partName(),
 	}
 	for i, s := range p.States {
@@ -151,7 +152,6 @@ func (p *Page) document() *document {
 		d.States = append(d.States, display.Abbreviate(display.Clean(s), maxValue))
 	}
 	failing, drawn := p.failing(), p.window()
-	times := p.times()
 	for line := range strings.Lines(p.Explanation) {
 		d.Explanation = append(d.Explanation, sentence(strings.TrimSuffix(line, "\n")))
 	}
@@ -173,8 +173,11 @@ func (p *Page) document() *document {
 }
 
 // caption says how to read the pictures.
-func (p *Page) caption() string {
+func (p *Page) caption(times clock) string {
 	s := "Each bar runs from an operation's call to its return. Left is earlier; lengths do not show durations."
+	if times.known && times.scale != 0 {
+		s += " Times count from the first call, in the unit of the input, which is not stated."
+	}
 	if p.Explanation != "" {
 		return s
 	}

@@ -12,8 +12,8 @@ import (
 // table lists operations as text, and holds the details that the script shows
 // beside the picture.
 type table struct {
-	HasKeys, HasTimes, HasLines, HasNumbers bool
-	Rows                                    []row
+	HasKeys, HasTimes, HasLines, HasNumbers, HasNames bool
+	Rows                                              []row
 }
 
 type row struct {
@@ -39,8 +39,10 @@ func (p *Page) table(ops []int32, times clock) *table {
 	for _, i := range ops {
 		op := &p.History.Operations[i]
 		cut := witness[i] && p.Pending[i]
+		client, isName := op.Client()
+		t.HasNames = t.HasNames || isName
 		r := row{
-			Op: i, Process: strconv.FormatInt(op.Process, 10), Label: display.Cut(p.label(i, cut), maxValue),
+			Op: i, Process: client, Label: display.Cut(p.label(i, cut), maxValue),
 			Input: show(op.Input), Outcome: outcome(op, false), Class: op.Status.String(),
 			CallLine: line(op.CallLine), ReturnLine: line(op.ReturnLine),
 			CallTime: times.at(op.CallTime), ReturnTime: times.at(op.ReturnTime),
@@ -55,7 +57,7 @@ func (p *Page) table(ops []int32, times clock) *table {
 			r.Output = show(op.Output)
 		}
 		if r.ReturnTime != "" {
-			r.Took = duration(op.ReturnTime - op.CallTime)
+			r.Took = times.span(op.ReturnTime - op.CallTime)
 		}
 		t.HasLines = t.HasLines || op.CallLine > 0
 		switch {

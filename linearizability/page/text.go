@@ -13,11 +13,12 @@ import (
 
 // Sizes of the drawing in a terminal.
 const (
-	textRows       = 22 // operations
-	textStates     = 4
-	defaultColumns = 80
-	minColumns     = 50
-	maxTextBars    = 48
+	textRows        = 22 // operations
+	textStates      = 4
+	defaultColumns  = 80
+	minColumns      = 50
+	maxTextBars     = 48
+	textClientWidth = 14
 )
 
 // Text draws p for a terminal, with one line for each operation in order of
@@ -110,7 +111,7 @@ func (p *Page) textLines(ops []int32) []textLine {
 	for k, i := range ops {
 		op := &p.History.Operations[i]
 		at[i] = k
-		lines[k] = textLine{mark: " ", process: fmt.Sprintf("p%d", op.Process), key: keys[op.Key], label: p.label(i, pl.open(i)), lines: lineRange(op), to: -1}
+		lines[k] = textLine{mark: " ", process: textClient(op), key: keys[op.Key], label: p.label(i, pl.open(i)), lines: lineRange(op), to: -1}
 		if i == p.earliest() {
 			lines[k].mark = "✗"
 		}
@@ -126,6 +127,15 @@ func (p *Page) textLines(ops []int32) []textLine {
 		}
 	}
 	return lines
+}
+
+// textClient returns the name of the client, or "p" and its number.
+func textClient(op *history.Operation) string {
+	client, isName := op.Client()
+	if isName {
+		return display.Abbreviate(client, textClientWidth)
+	}
+	return "p" + client
 }
 
 func lineRange(op *history.Operation) string {

@@ -101,7 +101,7 @@ func (r *run) errorAt(line int32, format string, args ...any) error {
 // (lines 7-9)".
 func (r *run) name(i int32) string {
 	op := r.op(i)
-	who := fmt.Sprintf("the %s of process %d", op.F, op.Process)
+	who := fmt.Sprintf("the %s of %s", op.Word(), op.Who())
 	switch {
 	case op.CallLine == 0:
 		return fmt.Sprintf("%s (operation %d)", who, i)

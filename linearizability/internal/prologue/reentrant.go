@@ -17,7 +17,7 @@ func (o *object) reentrantHolders() []Prologue {
 		}
 		offered[c.Process] = true
 		for holds := o.unmatchedReleases(c.Process); holds > 0 && len(all) <= limit; holds-- {
-			all = append(all, o.heldBy(c.Process, holds))
+			all = append(all, o.heldBy(c, holds))
 		}
 	}
 	return all
@@ -44,13 +44,22 @@ func (o *object) unmatchedReleases(process int64) int64 {
 	return enough
 }
 
-// heldBy returns the prologue in which a process acquires the lock a number of times.
-func (o *object) heldBy(process, holds int64) Prologue {
-	p := o.prologue(fmt.Sprintf("is held by process %d at the start, with a count of %d", process, holds))
+// heldBy returns the prologue in which the client of c acquires the lock a number of times.
+func (o *object) heldBy(c call, holds int64) Prologue {
+	p := o.prologue(fmt.Sprintf("is held by %s at the start, with a count of %d", c.Who(), holds))
 	for i := range holds {
 		op := o.operation("acquire", history.Nil, i, i)
-		op.Process = process
+		op.Process = c.Process
+		op.Terms = c.clientTerms()
 		p.ops = append(p.ops, op)
 	}
 	return p
+}
+
+// clientTerms returns the terms for another operation of the client of c.
+func (c call) clientTerms() *history.Terms {
+	if c.Terms == nil {
+		return nil
+	}
+	return &history.Terms{Client: c.Terms.Client}
 }

@@ -287,8 +287,9 @@ func (o *object) holders() []Prologue {
 			continue
 		}
 		offered[c.Process] = true
-		p := o.single(fmt.Sprintf("is held by process %d at the start", c.Process), "acquire", history.Nil)
+		p := o.single(fmt.Sprintf("is held by %s at the start", c.Who()), "acquire", history.Nil)
 		p.ops[0].Process = c.Process
+		p.ops[0].Terms = c.clientTerms()
 		all = append(all, p)
 	}
 	return all

@@ -54,7 +54,7 @@ func (s *Story) orderDetail(e *proof.Edge) string {
 	a, b := s.source(e.From), s.source(e.To)
 	switch {
 	case e.Reason == proof.Process:
-		return fmt.Sprintf("process %d", a.Process)
+		return a.Who()
 	case a.ReturnLine > 0 && b.CallLine > 0:
 		return fmt.Sprintf("line %d, then %d", a.ReturnLine, b.CallLine)
 	}
@@ -77,7 +77,7 @@ func (s *Story) Because(e *proof.Edge) string {
 	case proof.RW:
 		return s.antiDependency(e)
 	case proof.Process:
-		return fmt.Sprintf("process %d ran %s and later %s.", s.source(e.From).Process, s.Name(e.From), s.Name(e.To))
+		return fmt.Sprintf("%s ran %s and later %s.", s.source(e.From).Who(), s.Name(e.From), s.Name(e.To))
 	case proof.RealTime:
 		return s.realTime(e)
 	case proof.Visible:
@@ -266,14 +266,16 @@ func (s *Story) used(e *proof.Edge, otherwise string) string {
 	if p.Reason == proof.RealTime {
 		return fmt.Sprintf("%s returned before %s was called", from, to)
 	}
-	return fmt.Sprintf("process %d ran %s before %s", s.source(p.From).Process, from, to)
+	return fmt.Sprintf("%s ran %s before %s", s.source(p.From).Who(), from, to)
 }
 
 // realTime describes a RealTime edge.
 func (s *Story) realTime(e *proof.Edge) string {
 	a, b := s.source(e.From), s.source(e.To)
 	text := s.Name(e.From) + " returned" + onLine(a.ReturnLine)
-	if a.ReturnTime != history.NoTime && b.CallTime != history.NoTime && a.ReturnTime < b.CallTime && a.ReturnTime >= 0 {
+	// A number without a unit would only puzzle the reader.
+	hasTimes := a.ReturnTime != history.NoTime && b.CallTime != history.NoTime && s.history.Source.TimeScale == 0
+	if hasTimes && a.ReturnTime < b.CallTime && a.ReturnTime >= 0 {
 		text += " " + duration(b.CallTime-a.ReturnTime)
 	}
 	return text + fmt.Sprintf(" before %s was called%s.", s.Name(e.To), onLine(b.CallLine))

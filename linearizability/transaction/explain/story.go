@@ -55,7 +55,7 @@ func (s *Story) Name(t int32) string {
 // "process 3, lines 17-20".
 func (s *Story) Where(t int32) string {
 	op := &s.history.Source.Operations[s.history.Txns[t].Source]
-	text := fmt.Sprintf("process %d", op.Process)
+	text := op.Who()
 	switch {
 	case op.CallLine > 0 && op.ReturnLine > op.CallLine:
 		text += fmt.Sprintf(", lines %d-%d", op.CallLine, op.ReturnLine)

@@ -213,8 +213,8 @@ func (d *decoder) write(n, k int32, op *Op, value history.Value) error {
 	case failed(n):
 	default:
 		source := &d.history.Source.Operations[d.history.Txns[w.Txn].Source]
-		return fmt.Errorf("%s of %v to key %v: the transaction of process %d on line %d wrote it too; expected values that are written to a key at most once",
-			op.Kind, value, d.history.Keys[op.Key], source.Process, source.CallLine)
+		return fmt.Errorf("%s of %v to key %v: the transaction of %s on line %d wrote it too; expected values that are written to a key at most once",
+			op.Kind, value, d.history.Keys[op.Key], source.Who(), source.CallLine)
 	}
 	return nil
 }

@@ -16,9 +16,9 @@ func (h *History) Name(t int32) string {
 		line = op.ReturnLine
 	}
 	if line > 0 {
-		return fmt.Sprintf("process %d on line %d", op.Process, line)
+		return fmt.Sprintf("%s on line %d", op.Who(), line)
 	}
-	return fmt.Sprintf("process %d, operation %d", op.Process, h.Txns[t].Source)
+	return fmt.Sprintf("%s, operation %d", op.Who(), h.Txns[t].Source)
 }
 
 // FormatOp returns an operation as text: r x 3, w x 3, append x 3, r x [1 2].
