@@ -22,7 +22,7 @@
 //  2. Give it the [Shape] whose laws it obeys, or [Opaque]. A wrong shape gives
 //     wrong verdicts.
 //  3. Add it to the catalog, which the command line's help prints, and to the
-//     table in docs/reference/history-models.md.
+//     table of words in the manual, which a test compares with it.
 //  4. Add an independent implementation to linearizability/generate. The
 //     differential test then compares every engine with brute force and with
 //     Porcupine.
