@@ -21,7 +21,6 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/metafile"
-	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/selftest/testca"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
