@@ -32,7 +32,7 @@ type verdict struct {
 func runTenet(tb testing.TB, r recipe, seed uint64, formatName string) (usage, verdict) {
 	tb.Helper()
 	u := took(tb, nil, tenet(tb), "history", "check", "--json", "--page", "none", "--memory", memoryLimit,
-		"--model", r.model, r.file(tb, seed, formatName))
+		"--model", r.model, "--reading", "initial=default", r.file(tb, seed, formatName))
 	return u, parse(tb, u)
 }
 
@@ -48,8 +48,9 @@ func runPorcupine(tb testing.TB, r recipe, seed uint64) (usage, verdict) {
 // is for objects for which this package has no Porcupine model.
 func runPorcupineEngine(tb testing.TB, r recipe, seed uint64) (usage, verdict) {
 	tb.Helper()
-	u := took(tb, nil, tenet(tb), "history", "check", "--json", "--page", "none", "--memory", "0", "--engine", "porcupine",
-		"--timeout", porcupineTime.String(), "--model", r.model, r.file(tb, seed, "ndjson"))
+	self, err := os.Executable()
+	require.NoError(tb, err)
+	u := took(tb, []string{innerVariable + "=porcupine-engine"}, self, r.model, r.file(tb, seed, "ndjson"))
 	return u, parse(tb, u)
 }
 
@@ -191,6 +192,7 @@ func TestVerdicts(t *testing.T) {
 					h, info, err := format.Read(context.Background(), &text, r.name, format.Options{})
 					require.NoError(t, err)
 					require.Equal(t, f, info.Format)
+					h.Readings = "initial=default"
 					m, err := model.New(r.model, model.Options{})
 					require.NoError(t, err)
 					v, err := linearizability.Check(context.Background(), m, h, linearizability.Options{NoExplanation: true})
@@ -217,7 +219,7 @@ func TestPorcupineAgrees(t *testing.T) {
 			require.NoError(t, err)
 			m, err := model.New(r.model, model.Options{})
 			require.NoError(t, err)
-			h.Readings = "defaults" // the only reading that Porcupine checks
+			h.Readings = "initial=default,results=ignored,replies=literal,scopes=ignored" // the only reading that Porcupine checks
 			v, err := linearizability.Check(context.Background(), m, h, linearizability.Options{})
 			require.NoError(t, err)
 			result := porcupineVerdict(r.model, h)

@@ -12,8 +12,10 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
 )
 
 // porcupineTime is the time limit of Porcupine for a history.
@@ -27,6 +29,25 @@ func porcupineCheck(args []string) error {
 		return err
 	}
 	return json.NewEncoder(os.Stdout).Encode(verdict{Verdict: porcupineVerdict(args[0], h)})
+}
+
+// porcupineEngineCheck is like porcupineCheck, with a model of Tenet.
+func porcupineEngineCheck(args []string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), porcupineTime)
+	defer cancel()
+	m, err := model.New(args[0], model.Options{})
+	if err != nil {
+		return err
+	}
+	h, _, err := format.Open(context.Background(), args[1], format.Options{Readings: "initial=default"})
+	if err != nil {
+		return err
+	}
+	v, err := linearizability.Check(ctx, m, h, linearizability.Options{Engines: []string{"porcupine"}, Memory: -1})
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(verdict{Verdict: v.Outcome.String(), Certified: v.Certified, Why: v.Why})
 }
 
 func porcupineVerdict(modelName string, h *history.History) string {

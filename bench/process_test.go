@@ -23,6 +23,9 @@ var roles = map[string]func(args []string) error{
 	"decode":    decodeTransactions,
 	"measure":   measure,
 	"porcupine": porcupineCheck,
+
+	"porcupine-engine": porcupineEngineCheck,
+	"porcupine-log":    porcupineLog,
 }
 
 // scratch is a folder that exists while the benchmarks run.

@@ -29,7 +29,7 @@ func TestViolationsWithNilAndEmptyTextAreCertified(t *testing.T) {
 		}
 		m, err := model.New("kv", model.Options{HasInit: true})
 		require.NoError(t, err)
-		h := &history.History{Operations: ops, Readings: "defaults"}
+		h := &history.History{Operations: ops, Readings: "initial=default,results=ignored,replies=literal,scopes=ignored"}
 		v, err := linearizability.Check(t.Context(), m, h, linearizability.Options{Engines: []string{"zones"}})
 		require.NoError(t, err, name)
 		require.Equal(t, engine.Invalid, v.Outcome, "%s: %s", name, v.Why)

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine/sequential"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/account"
+	"github.com/tenet-go/tenet/linearizability/internal/prefetch"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -21,13 +22,14 @@ import (
 // if Options.Consistency is Sequential. It returns an error for invalid
 // options, and a *history.Error for an operation that the model does not
 // understand. If a limit is reached or ctx ends first, the outcome is
-// Undecided. It is also Undecided if no operation succeeded, if all reads or all
-// writes failed, or if h supports readings with different outcomes, which
-// [history.Readings] settles. The same holds if the outcome rests on doubtful
-// initial values, or if a violation would disappear had the objects been in use.
-// Give the initial value in [model.Options], or set the reading "initial" to
-// "default" for new objects, or to "inferred" for used ones. See also
-// [history.History.StartsEmpty].
+// Undecided. It is also Undecided if no operation succeeded, or if all reads or
+// all writes failed.
+//
+// A verdict rests on no guess. The objects start empty, or as [model.Options] says.
+// If only another initial state explains h, the outcome is Undecided, and
+// [Verdict.Questions] asks how the objects began. The same holds if h has a result
+// that the model would drop, or an outcome with two meanings. Put the answers in
+// [history.History.Readings]. See also [history.History.StartsEmpty].
 func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -47,7 +49,7 @@ func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*
 	}
 	ctx, stop := WithMemoryLimit(ctx, o.Memory)
 	defer stop()
-	v, err := checkGuesses(ctx, m, h, o)
+	v, err := checkByRule(ctx, m, h, o)
 	if err != nil {
 		return nil, err
 	}
@@ -115,6 +117,7 @@ func (c *check) divide() error {
 		return c.whole()
 	}
 	for _, group := range byKey(c.history) {
+		prefetch.Operations(c.history, group)
 		p, err := engine.NewPart(model.OfKey(c.verdict.Model, c.history.Operations[group[0]].Key), c.history, group)
 		if err != nil {
 			return err
@@ -234,6 +237,7 @@ func (c *check) decide(ctx context.Context, part *Part) {
 		part.Why = stopped(cause)
 		return
 	}
+	prefetch.Operations(c.history, part.Index)
 	r, name := c.portfolio(p).decide(ctx, p)
 	part.Engine, part.Outcome, part.Why, part.found = name, r.Outcome, r.Why, r.Witness
 	if r.Outcome == engine.Valid {
@@ -320,7 +324,8 @@ func (v *Verdict) concludeWithoutViolation() {
 		}
 	}
 	if v.Known == 0 {
-		v.doubt(account.NothingSucceeded("operation"))
+		v.withdraw(account.NothingSucceeded("operation"))
+		v.vacuous = true
 		return
 	}
 	v.Outcome, v.Certified = engine.Valid, true

@@ -126,16 +126,17 @@ func TestSequentialConsistencyIsNotLocal(t *testing.T) {
 	}
 }
 
-// TestInitialValuesOfIndependentRegisters: the initial value that one register
-// shows is the initial value of all registers, if no register shows another
-// one.
+// In an empty store, the blank value that one register shows is that of all registers.
 func TestInitialValuesOfIndependentRegisters(t *testing.T) {
 	x, y := history.Keyword("x"), history.Keyword("y")
 	h := read(t, ops("0 write 1", "1 read -> 0", "1 read -> 1")...)
 	h.Operations[0].Key, h.Operations[1].Key, h.Operations[2].Key = x, y, x
 	v := check(t, newModel(t, "register", model.Options{}), h, linearizability.Options{})
+	require.Equal(t, engine.Undecided, v.Outcome, "nothing says that a missing key reads as 0")
+	h.Readings = "initial=empty"
+	v = check(t, newModel(t, "register", model.Options{}), h, linearizability.Options{})
 	require.Equal(t, engine.Valid, v.Outcome)
-	require.Contains(t, v.InitWhy, "the initial value is 0")
+	require.Contains(t, v.InitWhy, "a missing key reads as 0")
 
 	h = read(t, ops("0 read -> 7", "1 read -> 0")...)
 	h.Operations[0].Key, h.Operations[1].Key = x, y

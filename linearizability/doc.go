@@ -41,6 +41,10 @@
 // time or memory limit. A valid verdict covers only the recorded operations,
 // and holds under [Verdict.Assumptions].
 //
+// A check guesses nothing. If a result has two meanings, or if only a store that
+// was already in use explains the history, it is undecided. [Verdict.Questions]
+// then has the answers to choose from, for History.Readings.
+//
 // The subpackages for applications are:
 //
 //   - history: values, operations, and a Recorder for live systems.

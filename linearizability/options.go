@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/linearizability/certificate"
-	"github.com/tenet-go/tenet/linearizability/model"
 )
 
 // Consistency is the property that a history is checked for.
@@ -58,10 +57,6 @@ type Options struct {
 	// Budget is the maximum number of configurations that the brute-force search
 	// visits to certify a violation; 0 means certificate.DefaultBudget.
 	Budget int
-	// OtherModels is for a caller that has guessed the model. It lists the others
-	// that the operations may stand for, such as a queue for push and pop. If one of
-	// them has no violation, the outcome is Undecided instead of Invalid.
-	OtherModels []model.Model
 }
 
 // withDefaults checks the options and fills in the defaults.

@@ -21,12 +21,8 @@ import (
 // a wrong result. Check and --follow get the history without the values. Porcupine is
 // told them, and has a model of its own.
 //
-// A violation must hold from every start. A "valid" may differ from Porcupine's verdict
-// only if a healthy store leaves the very same file, and its start is either a default
-// or shown by reads.
-//
-// A question is never wrong, but it must be needed: some start explains the history, and
-// the model's default does not. Any other start must show in a read before it gives "valid".
+// A history is valid exactly if the model's default start explains it, and a violation exactly
+// if no start does. Otherwise the check asks, and each answer gives the verdict that it implies.
 func TestHiddenInitialValues(t *testing.T) {
 	seen := map[string]int{}
 	for _, name := range []string{"register", "cas-register", "multi-register", "kv", "counter"} {
@@ -42,20 +38,13 @@ func TestHiddenInitialValues(t *testing.T) {
 			}
 			healthy := s.eachKey(func(key int) bool { return s.accepts(key, s.start[key]) })
 			switch {
-			case v.Outcome == engine.Undecided:
-				require.Contains(t, v.Why, "--init")
-				require.False(t, s.fitsAll(s.blanks()[0]), v.Why)
-				require.True(t, s.fitsSome(), v.Why)
-			case v.Outcome == engine.Valid && !healthy:
-				require.True(t, s.fitsSome(), "a wrong valid: %s", v.InitWhy)
-				require.True(t, s.fitsDefault() || s.revealsStart(), "an avoidable valid: %s", v.InitWhy)
-			case v.Outcome == engine.Invalid:
-				require.False(t, s.fitsSome(), "a violation that rests on a guess: %s", v.InitWhy)
-			}
-			if v.Outcome == engine.Valid && !s.fitsAll(s.blanks()[0]) {
-				require.NotEmpty(t, v.InitWhy, "the verdict names its assumption")
-				isRead := func(c storeCall) bool { return c.f == "read" && c.status == history.OK }
-				require.True(t, slices.ContainsFunc(s.calls, isRead), v.InitWhy)
+			case s.fitsAll(s.blanks()[0]):
+				require.Equal(t, engine.Valid, v.Outcome, v.Why)
+			case !s.fitsSome():
+				require.Equal(t, engine.Invalid, v.Outcome, v.Why)
+			default:
+				require.Len(t, v.Questions, 1, v.Outcome)
+				s.checkAnswers(t, m)
 			}
 			followed := followHistory(t, m, h)
 			require.Equal(t, v.Outcome, followed.Outcome, "with --follow: %s; without: %s", followed.Why, v.Why)
@@ -65,6 +54,22 @@ func TestHiddenInitialValues(t *testing.T) {
 	t.Log(seen)
 	for _, kind := range []string{"healthy true, valid", "healthy false, invalid", "healthy true, unknown"} {
 		require.Positive(t, seen[kind], kind)
+	}
+}
+
+// checkAnswers is for a history that only another start than the default explains.
+func (s *hiddenStore) checkAnswers(t *rapid.T, m model.Model) {
+	for readings, isValid := range map[history.Readings]bool{"initial=default": false, "initial=empty": s.fitsDefault(), "initial=inferred": true} {
+		h := s.history()
+		h.Readings = readings
+		v, err := linearizability.Check(t.Context(), m, h, linearizability.Options{Workers: 1, Memory: -1})
+		require.NoError(t, err)
+		require.Empty(t, v.Questions)
+		require.Equal(t, isValid, v.Outcome == engine.Valid || v.Vacuous(), "%s: %s", readings, v.Why)
+		if v.Outcome == engine.Valid {
+			require.NotEmpty(t, v.InitWhy, "the verdict names its assumption")
+		}
+		require.Equal(t, v.Outcome, followHistory(t, m, h).Outcome, "with --follow and %s", readings)
 	}
 }
 
@@ -274,23 +279,6 @@ func (s *hiddenStore) fitsSome() bool {
 	})
 }
 
-// revealsStart reports whether a call found a value that is not blank, and that no
-// operation on its key could have produced by then.
-func (s *hiddenStore) revealsStart() bool {
-	return slices.ContainsFunc(s.calls, func(c storeCall) bool {
-		found, finds := map[string]history.Value{"read": c.result, "cas": c.expected}[c.f]
-		if !finds || c.status != history.OK || slices.Contains(s.blanks(), found) {
-			return false
-		}
-		return !slices.ContainsFunc(s.calls, func(w storeCall) bool {
-			isOwn := w == c
-			changes := (w.f == "add" || w.f == "append") && w.value != s.value(0)
-			produces := changes || w.f != "read" && w.value == found
-			return !isOwn && w.key == c.key && w.call <= c.end && produces
-		})
-	})
-}
-
 // followHistory passes the events of h to a follow.Checker, in the order of their times.
 func followHistory(t *rapid.T, m model.Model, h *history.History) follow.Status {
 	var events []history.Event
@@ -308,7 +296,7 @@ func followHistory(t *rapid.T, m model.Model, h *history.History) follow.Status 
 		}
 	}
 	slices.SortFunc(events, func(a, b history.Event) int { return cmp.Compare(a.Time, b.Time) })
-	c, err := follow.New(m, follow.Options{Batch: rapid.SampledFrom([]int{1, 256}).Draw(t, "batch")})
+	c, err := follow.New(m, follow.Options{Readings: h.Readings, Batch: rapid.SampledFrom([]int{1, 256}).Draw(t, "batch")})
 	require.NoError(t, err)
 	for _, e := range events {
 		require.NoError(t, c.Add(t.Context(), e))

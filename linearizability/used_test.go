@@ -51,7 +51,7 @@ func TestHealthyUsedObjects(t *testing.T) {
 					return
 				}
 				questions++
-				require.Regexp(t, "--init|initial=default", v.Why)
+				require.Equal(t, "initial", v.Questions[0].Name)
 				settled := check("initial=inferred")
 				require.Equal(t, engine.Valid, settled.Outcome, settled.Why)
 				require.True(t, settled.Certified)
@@ -328,7 +328,7 @@ func TestAnswersAboutTheStart(t *testing.T) {
 			v := checkCalls(t, c.model, h, linearizability.Options{})
 			require.Equal(t, c.want, v.Outcome, v.Why)
 			if c.want == engine.Undecided {
-				require.Contains(t, v.Why, "--reading initial=distinct")
+				require.Contains(t, v.Why, "initial=distinct")
 			}
 		})
 	}
@@ -352,32 +352,18 @@ func TestAFormatStatesTheStart(t *testing.T) {
 	v := checkCalls(t, "stack", h, linearizability.Options{})
 	require.Equal(t, engine.Invalid, v.Outcome, v.Why)
 	require.True(t, v.Certified)
-	require.Contains(t, fmt.Sprint(v.Assumptions), "--reading initial=inferred")
+	require.Contains(t, fmt.Sprint(v.Assumptions), "--init any")
 
 	h.Readings = "initial=inferred"
 	require.Equal(t, engine.Valid, checkCalls(t, "stack", h, linearizability.Options{}).Outcome)
 }
 
 func TestAViolationFromAnyStartAssumesNone(t *testing.T) {
-	v := checkCalls(t, "counter", inSequence(t, "incr nil 1001", "incr nil 1002", "incr nil 1002"), linearizability.Options{})
+	h := inSequence(t, "incr nil 1001", "incr nil 1002", "incr nil 1002")
+	h.Readings = "add-results=new"
+	v := checkCalls(t, "counter", h, linearizability.Options{})
 	require.Equal(t, engine.Invalid, v.Outcome, v.Why)
 	require.NotContains(t, fmt.Sprint(v.Assumptions), "initial=default")
-}
-
-func TestOtherModels(t *testing.T) {
-	queue, err := model.New("queue", model.Options{})
-	require.NoError(t, err)
-	o := linearizability.Options{OtherModels: []model.Model{queue}}
-
-	v := checkCalls(t, "stack", inSequence(t, "push 1 nil", "push 2 nil", "pop nil 1"), o)
-	require.Equal(t, engine.Undecided, v.Outcome)
-	require.Contains(t, v.Why, "not with --model queue;")
-
-	v = checkCalls(t, "stack", inSequence(t, "push 1 nil", "pop nil 90"), o)
-	require.Contains(t, v.Why, "--model queue --reading initial=inferred")
-
-	v = checkCalls(t, "stack", inSequence(t, "push 1 nil", "pop nil nil"), o)
-	require.Equal(t, engine.Invalid, v.Outcome, v.Why)
 }
 
 // The engine for unique values must decide a rerun, since a search would be exponential.
@@ -399,8 +385,6 @@ func TestARerunKeepsTheFastEngine(t *testing.T) {
 	}
 }
 
-var offeredAnswer = regexp.MustCompile(`--reading ([a-z=,-]*[a-z])( --init nil| --init 0)?|--init (nil|0)`)
-
 // TestOneAnswerSettles draws any results, so that several questions arise together.
 func TestOneAnswerSettles(t *testing.T) {
 	for name, calls := range map[string][]string{
@@ -415,22 +399,28 @@ func TestOneAnswerSettles(t *testing.T) {
 			questions := 0
 			rapid.Check(t, func(r *rapid.T) {
 				h := inSequence(t, rapid.SliceOfN(rapid.SampledFrom(calls), 1, 5).Draw(r, "calls")...)
-				why := checkCalls(t, name, h, linearizability.Options{Memory: -1}).Why
-				// A stream ends at a violation, before later results can raise a question.
-				if followed := followHistory(r, m, h); followed.Outcome != engine.Invalid {
-					require.Equal(r, offeredAnswer.FindAllString(why, -1), offeredAnswer.FindAllString(followed.Why, -1), "with --follow")
+				asked := checkCalls(t, name, h, linearizability.Options{Memory: -1}).Questions
+				require.Equal(r, namesOf(asked), namesOf(followHistory(r, m, h).Questions), "with --follow")
+				inAdvance, err := linearizability.Questions(m, h)
+				require.NoError(r, err)
+				require.Subset(r, namesOf(inAdvance), namesOf(asked))
+
+				questions += len(asked)
+				for _, q := range asked {
+					h.Readings = h.Readings.Or(rapid.SampledFrom(q.Answers).Draw(r, q.Name).Reading)
 				}
-				for _, answer := range offeredAnswer.FindAllStringSubmatch(why, -1) {
-					questions++
-					h.Readings = history.Readings(answer[1])
-					if strings.Contains(answer[0], "--init") {
-						h.Readings += ",initial=default"
-					}
-					v := checkCalls(t, name, h, linearizability.Options{Memory: -1})
-					require.NotEqual(r, engine.Undecided, v.Outcome, "%s\nwith %s: %s", why, answer[0], v.Why)
-				}
+				v := checkCalls(t, name, h, linearizability.Options{Memory: -1})
+				require.True(r, v.Outcome != engine.Undecided || v.Vacuous(), "with %s: %s", h.Readings, v.Why)
 			})
 			require.Positive(t, questions)
 		})
 	}
+}
+
+func namesOf(questions []history.Question) []string {
+	names := []string{}
+	for _, q := range questions {
+		names = append(names, q.Name)
+	}
+	return names
 }

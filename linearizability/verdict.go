@@ -16,8 +16,8 @@ type Verdict struct {
 	Outcome engine.Outcome
 	// Consistency is the property that was checked.
 	Consistency Consistency
-	// Model is the model that was used, with its initial value. If the initial
-	// value was inferred from the history, InitWhy gives the reason. The state of
+	// Model is the model that was used, with its initial value. If that is not
+	// the one of the caller's model, InitWhy describes it. The state of
 	// an object that was in use may be only in InitWhy, and not in Model.
 	Model   model.Model
 	InitWhy string
@@ -25,7 +25,7 @@ type Verdict struct {
 	// it. They equal those in the argument of Check, unless processes that only do
 	// maintenance were skipped.
 	History *history.History
-	// Assumptions lists what the reader and the model dropped or guessed. The
+	// Assumptions lists what the reader and the model dropped, and the stated answers. The
 	// outcome holds under these assumptions.
 	Assumptions []history.Assumption
 	// Operations counts the operations that were checked: those that the model
@@ -47,16 +47,38 @@ type Verdict struct {
 	// Why gives the reason if the outcome is Undecided or the verdict is not
 	// certified.
 	Why string
+	// Questions are what the user has to answer, if that is why the outcome is
+	// Undecided. One answer to each, in History.Readings, settles them all.
+	Questions []history.Question
 	// Elapsed is the time that checking took.
 	Elapsed time.Duration
 
-	repeats bool // see account.Used
+	repeats bool // see account.Doubt
+	vacuous bool
 }
 
 // Vacuous reports whether the outcome is Undecided because no operation has a
 // known outcome, or because all reads or all writes have failed. Such a history
 // is no evidence about the system.
-func (v *Verdict) Vacuous() bool { return account.IsVacuous(v.Why) }
+func (v *Verdict) Vacuous() bool { return v.vacuous }
+
+// reachedLimit reports whether a search has given up.
+func (v *Verdict) reachedLimit() bool { return v.Outcome == engine.Undecided && !v.vacuous }
+
+// withdraw makes the verdict undecided.
+func (v *Verdict) withdraw(why string) {
+	v.Outcome = engine.Undecided
+	v.Why = why
+	v.Certified = false
+	v.Failed = nil
+	v.Explanation = nil
+}
+
+// ask replaces the outcome with questions.
+func (v *Verdict) ask(questions []history.Question) {
+	v.withdraw(account.Why(questions))
+	v.Questions = questions
+}
 
 // Part is the verdict on one independent object.
 type Part struct {

@@ -148,7 +148,7 @@ func TestHistoryAcceptsItsAdvice(t *testing.T) {
 		"history check", "history check --model register", "history check --model register --consistency sequential",
 		"history check --model register --consistency causal", "history check --model register --follow --idle 1ms",
 		"history check --model counter", "history shrink --model register", "history visualize --model register",
-		"history stats", "history convert --to jepsen-json",
+		"history convert --to jepsen-json",
 	}
 	followAdvice(t, files, modes, slices.Sorted(maps.Keys(files)))
 }

@@ -50,7 +50,8 @@ func newOperationsReport(ctx context.Context, r *report, v *transaction.Operatio
 		findings = []foundAnomaly{{*v.Violation, v.Model.String(), true}}
 	}
 	t := newTransactionReport(r, v.History, v.Outcome, v.Model.String(), findings)
-	t.Certified, t.Why, t.Seconds = v.Outcome != engine.Undecided, v.Why, v.Elapsed.Seconds()
+	t.Certified, t.Why, t.Seconds = v.Outcome != engine.Undecided, whyOf(v.Why, v.Questions()), v.Elapsed.Seconds()
+	t.Questions = v.Questions()
 	if v.Outcome == engine.Valid {
 		t.Why = together(ctx, v.History, v.Model)
 	}

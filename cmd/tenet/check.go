@@ -36,7 +36,6 @@ type checkFlags struct {
 	onlyLevel   bool
 	json        bool
 	all         bool
-	engines     []string
 	page        string
 
 	// isAlternative is true while other flags than the user's are tried.
@@ -51,24 +50,26 @@ func newCheck() *cobra.Command {
 		Long: `Check verifies that a history is linearizable, or satisfies the level set by --consistency.
 For transactions it reports which isolation levels hold, and the anomalies that violate the others.
 
-Without --model, the model is inferred from the input. FILE may be the directory of a Jepsen or
-Maelstrom run. Several files are merged by time.
+--model names the kind of object, unless the input or the mapping does. Without it, check prints the
+likely commands. FILE may be the directory of a Jepsen or Maelstrom run. Several files are merged by time.
 
 --model also takes a TLA+ module that defines Init and an action for each operation, such as
 Withdraw(amount, result) for withdraw. docs/check/conformance.md describes the convention.
 
 On a violation, check prints the reason and the failing operations, and writes an HTML page.
 "Certified" means that an independent checker verified the verdict, under the assumptions that the
-output lists. If the input has two readings with different verdicts, or a violation rests on a guessed
-initial state, it is undecided, and check prints a command for each answer.
-If the reader cannot go on, or an unused field could change the verdict, check prints the draft of a
-mapping: fill it in, and pass it with --mapping.
+output lists.
+
+The store starts empty, or as --init says. If only another initial state explains the history, or if a
+word or a result has two meanings, it is undecided, and check prints a command for each answer.
+If a field or a word is unknown, check prints the draft of a mapping: fill it in, and pass it with --mapping.
 
 Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
 		Example: `  tenet history check store/latest
   tenet history check --model cas-register history.edn
   tenet history check --model Wallet.tla wallet.edn
   tenet history check --model register --independent --init 0 history.edn
+  tenet history check --model queue --init any jobs.csv
   tenet history check --model kv --field start=sent --field end=received client-*.csv
   tenet history check --mapping store.map calls.jsonl
   tenet history check --model list-append --consistency serializable history.edn
@@ -87,13 +88,11 @@ Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
 	flags.StringVar(&f.consistency, "consistency", "", "for objects: "+strings.Join(objectConsistencies(), ", ")+" (default linearizable); for transactions: an isolation level (default: the strongest); a list or \"all\" checks several")
 	flags.BoolVar(&f.json, "json", false, "print the verdict as one JSON object")
 	flags.BoolVar(&f.all, "all", false, "keep checking the other keys after a violation, and list those that fail")
-	flags.StringSliceVar(&f.engines, "engine", nil, "use only these engines: "+strings.Join(linearizability.EngineNames(), ", "))
 	flags.StringVar(&f.page, "page", "", "file for the HTML page, or \"none\" (default: a temporary file, written only on a violation)")
 	flags.StringSliceVar(&f.assume, "assume", nil, "rw-register, transactions: assumptions about the version order, any of "+strings.Join(assumptionNames(), ", "))
 	flags.BoolVar(&f.onlyLevel, "only-level", false, "transaction models: check only the level of --consistency, which is faster")
 	complete(command, "assume", assumptionNames())
 	complete(command, "consistency", append(objectConsistencies(), levelNames()...))
-	complete(command, "engine", linearizability.EngineNames())
 	return command
 }
 
@@ -106,6 +105,9 @@ func (f *checkFlags) run(command *cobra.Command, paths []string) error {
 	if err != nil {
 		return err
 	}
+	if err := f.takeInit(); err != nil {
+		return err
+	}
 	if err := checkPageIsNoInput(f.page, paths); err != nil {
 		return err
 	}
@@ -115,25 +117,45 @@ func (f *checkFlags) run(command *cobra.Command, paths []string) error {
 	ctx, stop := limit(command.Context(), options)
 	defer stop()
 	f.input.packed = true
-	r, v, err := f.loadAndCheck(ctx, command, paths, (*checkFlags).check)
-	if r == nil {
-		return f.input.withDraft(ctx, command, paths, f.interrupted(ctx, command, strings.Join(paths, " "), err))
+	r, info, err := f.load(ctx, command, paths)
+	if err != nil {
+		return f.withAdvice(ctx, command, paths, r, f.interrupted(ctx, command, strings.Join(paths, " "), err))
 	}
-	var late limitError
-	switch {
-	case errors.As(err, &late):
-		r.Verdict, r.Why, r.Operations, v = engine.Undecided.String(), late.Error(), len(r.history.Operations), r
-	case err != nil:
-		return f.input.withDraft(ctx, command, paths, f.withSuggestion(r, err))
+	v, err := f.check(ctx, command, r, info)
+	if late, isLate := errors.AsType[limitError](err); isLate {
+		r.Verdict = engine.Undecided.String()
+		r.Why = late.Error()
+		r.Operations = len(r.history.Operations)
+		return f.print(command, r)
 	}
-	err = f.printWithAnswers(command, paths, v)
-	if why := openQuestion(v); why != "" {
-		fmt.Fprint(command.ErrOrStderr(), f.input.draft(ctx, command, paths, errors.New(why)))
+	if err != nil {
+		return f.withAdvice(ctx, command, paths, r, err)
 	}
-	return err
+	return f.printWithQuestions(command, paths, v)
 }
 
-// load reads a history and chooses its model.
+// withAdvice adds to an error about the input what settles it: the draft of a mapping, or
+// else the likely models. r is nil if the input could not be read.
+func (f *checkFlags) withAdvice(ctx context.Context, command *cobra.Command, paths []string, r *report, err error) error {
+	switch {
+	case r == nil:
+		return f.input.withDraft(ctx, command, paths, f.model.name, err)
+	case errors.Is(err, errNoModel):
+		advice := f.input.draft(ctx, command, paths, "")
+		if advice == "" {
+			advice = likelyCommands(command, paths, r.history)
+		}
+		return fmt.Errorf("%w%s", err, advice)
+	}
+	if flaw, isFlaw := errors.AsType[*history.Error](err); isFlaw && flaw.Line > 0 && !isModule(r.Model) && r.history.Packed == nil {
+		if models := likelyModels(r.history); len(models) > 0 && !slices.Contains(models, r.Model) {
+			err = fmt.Errorf("%w; the operations fit --model %s", err, strings.Join(models, " or --model "))
+		}
+	}
+	return f.input.withDraft(ctx, command, paths, r.Model, err)
+}
+
+// load reads a history and finds its model. With errNoModel, it returns the report too.
 func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []string) (*report, format.Info, error) {
 	h, info, err := f.input.read(ctx, command, paths)
 	if err != nil {
@@ -147,32 +169,16 @@ func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []s
 		}
 		h.Assume(0, "inferred --independent: the values are pairs [key value]")
 	}
-	if err := f.chooseModel(command, r, info, paths); err != nil {
-		return nil, info, err
+	if err := f.chooseModel(r, info, paths); err != nil {
+		return r, info, err
 	}
 	if f.kind(r.Model) != kindTransactions {
 		h.Unpack()
 	}
-	h.Readings = overriding(f.model.chosenReadings(), h.Readings)
 	if f.model.init != "" {
-		// The options of transaction and causal checks cannot tell --init nil from no flag.
-		h.Readings = overriding(h.Readings, "initial=default")
 		f.model.spellInitAs(h, r)
 	}
 	return r, info, nil
-}
-
-// withSuggestion adds the inferred model to an error about an operation that
-// the chosen model does not understand.
-func (f *checkFlags) withSuggestion(r *report, err error) error {
-	var flaw *history.Error
-	if !errors.As(err, &flaw) || flaw.Line == 0 || isModule(r.Model) {
-		return err
-	}
-	if models := inferModels(r.history); len(models) > 0 && !slices.Contains(models, r.Model) {
-		return fmt.Errorf("%w; the operations fit --model %s", err, models[0])
-	}
-	return err
 }
 
 // check validates the flags and returns the report on a history.
@@ -186,8 +192,8 @@ func (f *checkFlags) check(ctx context.Context, command *cobra.Command, r *repor
 	return f.decideSoundly(ctx, command, r, info)
 }
 
-// decide checks a history for one consistency. On a violation it tries other
-// readings of the history.
+// decide checks a history for one consistency. On a violation it notes a weaker
+// check that would pass.
 func (f *checkFlags) decide(ctx context.Context, command *cobra.Command, r *report, info format.Info) (printed, error) {
 	var t *transactionReport
 	var err error
@@ -216,16 +222,12 @@ func (f *checkFlags) decide(ctx context.Context, command *cobra.Command, r *repo
 // options returns the options of linearizability.Check that the flags stand
 // for.
 func (f *checkFlags) options() (linearizability.Options, error) {
-	o := linearizability.Options{Timeout: f.limits.timeout, All: f.all, Engines: f.engines}
+	o := linearizability.Options{Timeout: f.limits.timeout, All: f.all}
 	if f.consistency == linearizability.Sequential.String() {
 		o.Consistency = linearizability.Sequential
 	}
 	if f.limits.timeout < 0 {
 		return o, fmt.Errorf("--timeout %v: expected 0 or more", f.limits.timeout)
-	}
-	// The library's entry "defaults" would give a verdict that rests on guesses.
-	if slices.Contains(f.model.readings, "defaults") {
-		return o, errors.New("--reading defaults: expected QUESTION=ANSWER; without the flag, the check names each question that matters")
 	}
 	var err error
 	o.Memory, err = f.limits.bytes()
@@ -260,6 +262,8 @@ const (
 	gcPercent      = 400
 	largeGCPercent = 70
 	largeHistory   = 500_000 // operations
+	// collectedHistory is the size from which the garbage of reading is worth a collection.
+	collectedHistory = 20_000
 )
 
 var errTimeout = errors.New("time limit reached")
@@ -297,14 +301,10 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 		return err
 	}
 	if len(h.Operations) >= largeHistory && o.Memory > 0 {
-		if debug.SetGCPercent(largeGCPercent); f.isAlternative {
-			runtime.GC() // frees the memory of the first check
-		}
+		debug.SetGCPercent(largeGCPercent)
 	}
-	for _, name := range r.rivals {
-		if m, err := model.New(name, model.Options{}); err == nil { // containers have no options
-			o.OtherModels = append(o.OtherModels, m)
-		}
+	if len(h.Operations) >= collectedHistory {
+		runtime.GC() // so that the check reuses the memory of the reader, or of an earlier check
 	}
 	o.NoExplanation = f.isAlternative
 	bar := newBar(command, "checking", int64(len(h.Operations)))
@@ -315,11 +315,6 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 	if err != nil {
 		return err
 	}
-	if v.Outcome == engine.Invalid && r.presumesEmptyText {
-		if v, err = f.withoutPresumption(ctx, v, r, o); err != nil {
-			return err
-		}
-	}
 	r.fill(v)
 	if f.all {
 		r.OtherKeys = otherFailedKeys(v)
@@ -327,91 +322,19 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 	return nil
 }
 
-// withoutPresumption returns the violation v, unless it needs keys that start as "".
-func (f *checkFlags) withoutPresumption(ctx context.Context, v *linearizability.Verdict, r *report, o linearizability.Options) (*linearizability.Verdict, error) {
-	values, _ := f.model.options() // newModel has reported errors
-	m, err := model.New(r.Model, values)
-	if err != nil {
-		return nil, err
-	}
-	o.NoExplanation, o.Progress = true, nil
-	other, err := await(ctx, func() (*linearizability.Verdict, error) { return linearizability.Check(ctx, m, r.history, o) })
-	if err != nil || other.Outcome == engine.Undecided {
-		return other, err
-	}
-	return v, nil
-}
-
-// newModel returns the model that the flags ask for. In Porcupine's text
-// format, all values are empty strings at the beginning.
+// newModel returns the built-in model that the flags ask for.
 func (f *checkFlags) newModel(r *report) (model.Model, error) {
 	o, err := f.model.options()
 	if err != nil {
 		return nil, err
 	}
-	isPorcupine := r.Format == string(format.KVLog) && r.Model == "kv" && r.history != nil // for a stream, see presumedModel
-	if isPorcupine && !o.HasInit && !wasInUse(r.history) && !findsNil(r.history) && !beginsInUse(r.history) {
-		o.Init, o.HasInit = history.String(""), true
-		r.presumesEmptyText = true
-		r.assume([]history.Assumption{{Text: `keys start as "", as in Porcupine; --init overrides this`}})
-	}
 	return model.New(r.Model, o)
-}
-
-func wasInUse(h *history.History) bool {
-	answer, _ := h.Readings.Answer("initial")
-	return answer == "inferred" || answer == "distinct"
-}
-
-// findsNil reports whether a call of model kv found nil in a key. In a store that
-// begins with empty strings, none does, unless nil was stored there before.
-func findsNil(h *history.History) bool {
-	// A call such as put-if-absent finds the initial value, and must not count.
-	m, err := model.New("kv", model.Options{Init: history.String(""), HasInit: true})
-	if err != nil {
-		return false
-	}
-	var found []*history.Operation
-	firstStore := map[history.Value]*history.Operation{} // of nil, by key
-	for i := range h.Operations {
-		op := &h.Operations[i]
-		action, err := m.Decode(op)
-		if err != nil { // the check reports it
-			continue
-		}
-		sawA := action.Op == model.Read || action.Op == model.CAS
-		if op.Status == history.OK && sawA && action.A.IsNil() {
-			found = append(found, op)
-		}
-		storesNil := action.Op == model.Write && action.A.IsNil() || action.Op == model.CAS && action.B.IsNil()
-		if first := firstStore[op.Key]; storesNil && (first == nil || op.Call < first.Call) {
-			firstStore[op.Key] = op
-		}
-	}
-	return slices.ContainsFunc(found, func(op *history.Operation) bool {
-		store := firstStore[op.Key]
-		return store == nil || op.Return < store.Call
-	})
-}
-
-// beginsInUse reports whether a key of a store had a text as its value before h
-// began.
-func beginsInUse(h *history.History) bool {
-	m, err := model.New("kv", model.Options{})
-	inferrer, ok := m.(model.Inferrer)
-	if err != nil || !ok {
-		return false
-	}
-	inferred, _ := inferrer.InferInit(h)
-	return slices.ContainsFunc(h.Operations, func(op history.Operation) bool {
-		init := model.OfKey(inferred, op.Key).Init().String()
-		return init != "nil" && init != `""`
-	})
 }
 
 // printed is a report on a history.
 type printed interface {
 	outcome() string // valid, invalid or unknown
+	questions() []history.Question
 	writePage(f *checkFlags) error
 	writeText(w io.Writer, columns int) error
 }
@@ -450,16 +373,18 @@ func (f *checkFlags) print(command *cobra.Command, r printed) error {
 	return exitCode(exitUndecided)
 }
 
-// printWithAnswers is like print, and adds the commands that would settle a question.
-func (f *checkFlags) printWithAnswers(command *cobra.Command, paths []string, r printed) error {
+// printWithQuestions is like print, and adds the commands that would settle the report's questions.
+func (f *checkFlags) printWithQuestions(command *cobra.Command, paths []string, r printed) error {
 	err := f.print(command, r)
-	if !f.json {
-		printAnswers(command.OutOrStdout(), command, paths, openQuestion(r))
+	if !f.json && r.outcome() == engine.Undecided.String() {
+		printQuestions(command.OutOrStdout(), command, paths, r.questions())
 	}
 	return err
 }
 
 func (r *report) outcome() string { return r.Verdict }
+
+func (r *report) questions() []history.Question { return r.Questions }
 
 func (r *report) writePage(f *checkFlags) error {
 	if r.history == nil {
@@ -472,17 +397,24 @@ func (r *report) writePage(f *checkFlags) error {
 
 // commandLine returns a command line that repeats the run, with more flags.
 func commandLine(command *cobra.Command, paths []string, more ...string) string {
-	words := append(strings.Fields(command.CommandPath()), more...)
+	more = slices.Clone(more)
+	var words []string
 	command.Flags().Visit(func(flag *pflag.Flag) {
 		if flag.Name == "page" || flag.Name == "json" {
 			return
 		}
-		words = append(words, "--"+flag.Name+"="+quote(flagValue(flag)))
+		value := flagValue(flag)
+		if at := slices.Index(more, "--reading"); at >= 0 && flag.Name == "reading" {
+			// The new answer replaces one to the same question.
+			more[at+1] = string(history.Readings(more[at+1]).Or(history.Readings(value)))
+			return
+		}
+		words = append(words, "--"+flag.Name+"="+quote(value))
 	})
 	for _, path := range paths {
 		words = append(words, quote(path))
 	}
-	return strings.Join(words, " ")
+	return strings.Join(slices.Concat([]string{command.CommandPath()}, more, words), " ")
 }
 
 // flagValue returns the value of a flag as the user wrote it.

@@ -82,7 +82,7 @@ func TestReportsNameTheClients(t *testing.T) {
 	for model, test := range map[string]struct{ name, log, want string }{
 		"mutex":           {"lock.csv", "client,op,start,end\nalice,lock,1,2\nbob,lock,3,4\n", "held by client alice"},
 		"reentrant-mutex": {"lock.csv", "client,op,start,end\nalice,lock,1,2\nalice,lock,3,4\nalice,unlock,5,6\nbob,lock,7,8\n", "held by client alice"},
-		"counter":         {"count.csv", "client,op,value,start,end\nalice,decr,2,1,2\nbob,get,1,3,4\n", "get -> 1 (client bob"},
+		"counter":         {"count.csv", "client,op,value,start,end\nalice,add,2,1,2\nbob,get,1,3,4\n", "get -> 1 (client bob"},
 		"jepsen-bank": {"bank.jsonl", `{"client":"alice","op":"read","output":{"a":1},"start":1,"end":2}
 {"client":"bob","op":"read","output":{"a":2},"start":3,"end":4}`, "the read of client bob"},
 		"list-append": {"txn.jsonl", `{"client":"alice","op":"txn","value":[["append","x",1]],"start":1000,"end":1250}

@@ -37,7 +37,7 @@ completions.`,
 			}
 			h, info, err := input.read(command.Context(), command, args)
 			if err != nil {
-				return input.withDraft(command.Context(), command, args, err)
+				return input.withDraft(command.Context(), command, args, "", err)
 			}
 			printNotes(command, info.Notes)
 			if info.Format == format.AwditText {

@@ -85,7 +85,7 @@ func (f *checkFlags) runFollow(command *cobra.Command, paths []string) error {
 		if err != nil {
 			return err
 		}
-		r.fillStatus(checker.Status(), m, f.model.chosenReadings())
+		r.fillStatus(checker.Status(), m, f.input.chosenReadings())
 	}
 	if cause := context.Cause(ctx); cause != nil && r.Verdict != engine.Invalid.String() {
 		r.Why = "no violation so far; " + causeOf(cause).Error()
@@ -97,14 +97,13 @@ func (f *checkFlags) runFollow(command *cobra.Command, paths []string) error {
 	if r.Verdict == engine.Invalid.String() && r.verdict != nil && r.Objects == 1 { // the report has the whole history
 		r.Note = f.hint(ctx, command, r, format.Info{})
 	}
-	return f.printWithAnswers(command, paths, r)
+	return f.printWithQuestions(command, paths, r)
 }
 
-// followedModel sets the model of a report. It cannot be inferred from
-// operations that have not arrived yet.
+// followedModel sets the model of a report.
 func (f *checkFlags) followedModel(command *cobra.Command, r *report, info format.Info) error {
 	if r.Model = cmp.Or(maelstromModels[f.model.name], f.model.name, suggestedModel(info)); r.Model == "" {
-		return errors.New("--follow cannot infer the model: use --model")
+		return errors.New("no model is named: expected --model, which tenet history --help lists")
 	}
 	if err := knownModel(r.Model); err != nil {
 		return err
@@ -146,12 +145,8 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	if err != nil {
 		return nil, err
 	}
-	presumed, err := c.presumedModel(r)
-	if err != nil {
-		return nil, err
-	}
 	checker, err := follow.New(m, follow.Options{
-		Name: r.File, Window: f.window, Presumed: presumed, StartsEmpty: info.Format.StartsEmpty(), Readings: c.model.chosenReadings(),
+		Name: r.File, Window: f.window, StartsEmpty: info.Format.StartsEmpty(), Missing: info.Format.Missing(), Readings: options.Readings,
 	})
 	if err != nil {
 		return nil, err
@@ -166,17 +161,6 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	r.Notes = append(r.Notes, notesOf(reader.Notes())...)
 	r.timeScale = reader.TimeScale()
 	return checker, err
-}
-
-// presumedModel returns the model with the initial value of the input's format, or
-// nil. Porcupine's keys start as "", which a history may show too late to infer it.
-func (f *checkFlags) presumedModel(r *report) (model.Model, error) {
-	o, err := f.model.options()
-	if err != nil || o.HasInit || r.Format != string(format.KVLog) || r.Model != "kv" {
-		return nil, err
-	}
-	o.Init, o.HasInit = history.String(""), true
-	return model.New(r.Model, o)
 }
 
 // independentEvents applies --independent to each event.
@@ -196,32 +180,25 @@ func (r independentEvents) Read() (history.Event, error) {
 // fillStatus sets the fields of the report from the status of a follow.Checker.
 // given and readings are what the user has stated.
 func (r *report) fillStatus(s follow.Status, given model.Model, readings history.Readings) {
-	r.Verdict, r.Why, r.Init = s.Outcome.String(), s.Why, s.InitWhy
+	r.Verdict, r.Why, r.Init = s.Outcome.String(), whyOf(s.Why, s.Questions), s.InitWhy
 	r.Operations, r.Objects, r.Ignored, r.Engine = int(s.Operations), s.Objects, int(s.Ignored), streamEngine
+	r.Questions = s.Questions
 	r.assume(s.Assumptions)
+
+	var found *follow.Violation
 	switch {
 	case len(s.Violations) > 0:
-		r.Reason = s.Violations[0].Sentence
-		r.violation(s.Violations[0])
-		if s.Violations[0].Complete {
-			r.certifyRecent(s.Model)
-		}
-	case len(s.Doubts) > 0:
-		r.violation(s.Doubts[0])
-		recent := *s.Doubts[0].Recent
-		recent.Readings = readings
-		recent.StartsEmpty = format.Format(r.Format).StartsEmpty()
-		if s.Doubts[0].Complete && restsOnNoGuess(given, &recent) {
-			r.certifyRecent(s.Model)
-		}
+		found = s.Violations[0]
+		r.Reason = found.Sentence
+	case len(s.Doubts) > 0 && s.Questions == nil:
+		found = s.Doubts[0]
+	default:
+		return
 	}
-}
-
-// restsOnNoGuess reports whether h is a violation under what the user has stated.
-// certifyRecent cannot tell, because it takes the initial state of the model as given.
-func restsOnNoGuess(given model.Model, h *history.History) bool {
-	v, err := linearizability.Check(context.Background(), given, h, linearizability.Options{Timeout: recentTime, Memory: -1, NoExplanation: true})
-	return err == nil && v.Outcome == engine.Invalid
+	r.violation(found)
+	if found.Complete {
+		r.certifyRecent(given, readings)
+	}
 }
 
 const streamEngine = "stream"
@@ -249,14 +226,17 @@ const recentTime = 20 * time.Second
 // explain and certify the violation like any other. It is called if these are
 // all operations of the object. It can turn a doubt into a violation, but never
 // withdraws one.
-func (r *report) certifyRecent(m model.Model) {
-	r.history.Readings = "defaults" // the checker has compared the others
+func (r *report) certifyRecent(m model.Model, readings history.Readings) {
+	r.history.Readings = readings
+	r.history.StartsEmpty = format.Format(r.Format).StartsEmpty()
+	r.history.Missing = format.Format(r.Format).Missing()
 	v, err := linearizability.Check(context.Background(), m, r.history, linearizability.Options{Timeout: recentTime, Memory: -1})
 	if err != nil || v.Outcome != engine.Invalid {
 		return
 	}
 	operations, objects, seconds := r.Operations, r.Objects, r.Seconds
-	v.Assumptions, v.InitWhy = nil, r.Init // the checker has listed those of all objects
+	v.Assumptions = nil // the checker has listed those of all objects
+	v.InitWhy = cmp.Or(v.InitWhy, r.Init)
 	r.fill(v)
 	r.Engine, r.Operations, r.Objects, r.Seconds = streamEngine, operations, objects, seconds
 }

@@ -42,8 +42,7 @@ func TestFollowRefuses(t *testing.T) {
 	for flags, want := range map[string]string{
 		"-m jepsen-bank":                          "does not apply to --model jepsen-bank",
 		"-m register --consistency sequential":    "checks linearizability only",
-		"-m register --engine zones":              "--engine does not apply",
-		"":                                        "cannot infer the model",
+		"":                                        "no model is named",
 		"-m register --idle 50ms testdata/none":   "no such file",
 		"-m register --window -1 --idle 50ms":     "window",
 		"-m queue --idle 50ms":                    "good.ndjson:1",

@@ -3,9 +3,13 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/linearizability/format"
+	"github.com/tenet-go/tenet/linearizability/history"
 
 	"github.com/tenet-go/tenet/internal/sample"
 )
@@ -13,15 +17,17 @@ import (
 func TestGenerate(t *testing.T) {
 	dir := t.TempDir()
 	for _, c := range []struct {
-		args  []string
-		stats []string
+		args       []string
+		format     format.Format
+		operations int
+		function   string
 	}{
-		{[]string{"-n", "50", "--sessions", "5", "--anomaly", "G1c"}, []string{"jepsen-edn", "operations   52", "txn"}},
-		{[]string{"--model", "rw-register", "-n", "40", "--isolation", "causal", "--format", "plume-text"}, []string{"plume-text", "transactions (named", "operations   40", "no times"}},
-		{[]string{"--model", "transactions", "-n", "40", "--format", "dbcop"}, []string{"dbcop", "operations   40"}},
-		{[]string{"--model", "kv", "-n", "30", "--anomaly", "CyclicHB", "--format", "jepsen-json"}, []string{"jepsen-json", "operations   34", "write"}},
-		{[]string{"--model", "queue", "-n", "20", "--corrupt", "2"}, []string{"operations   20", "enqueue"}},
-		{[]string{"--model", "register", "-n", "20", "--format", "violin-log"}, []string{"violin-log", "operations   20"}},
+		{[]string{"-n", "50", "--sessions", "5", "--anomaly", "G1c"}, format.JepsenEDN, 52, "txn"},
+		{[]string{"--model", "rw-register", "-n", "40", "--isolation", "causal", "--format", "plume-text"}, "plume-text", 40, "txn"},
+		{[]string{"--model", "transactions", "-n", "40", "--format", "dbcop"}, "dbcop", 40, "txn"},
+		{[]string{"--model", "kv", "-n", "30", "--anomaly", "CyclicHB", "--format", "jepsen-json"}, format.JepsenJSON, 34, "write"},
+		{[]string{"--model", "queue", "-n", "20", "--corrupt", "2"}, format.JepsenEDN, 20, "enqueue"},
+		{[]string{"--model", "register", "-n", "20", "--format", "violin-log"}, format.ViolinLog, 20, "write"},
 	} {
 		path := filepath.Join(dir, "history")
 		code, out, errs := tenet(t, "", append([]string{"history", "generate", "-o", path, "--seed", "7"}, c.args...)...)
@@ -31,11 +37,11 @@ func TestGenerate(t *testing.T) {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
 		require.Equal(t, string(text), again, "the same seed makes the same history")
-		code, out, errs = tenet(t, "", "history", "stats", path)
-		require.Equal(t, exitHolds, code, errs)
-		for _, want := range c.stats {
-			require.Contains(t, out, want, c.args)
-		}
+		h, info, err := format.Open(t.Context(), path, format.Options{})
+		require.NoError(t, err, c.args)
+		require.Equal(t, c.format, info.Format, c.args)
+		require.Len(t, h.Operations, c.operations, c.args)
+		require.True(t, slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.F == c.function }), c.args)
 	}
 }
 

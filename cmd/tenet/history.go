@@ -25,7 +25,7 @@ or Maelstrom run, or the report directory of an etcd robustness test.
 
 ` + formatsHelp() + "\n" + modelsHelp(),
 	}
-	command.AddCommand(newCheck(), newConvert(), newGenerate(), newStats(), newShrink(), newVisualize())
+	command.AddCommand(newCheck(), newConvert(), newGenerate(), newShrink(), newVisualize())
 	return command
 }
 

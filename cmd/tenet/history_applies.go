@@ -59,7 +59,6 @@ var flagScopes = []struct {
 	{"nil-reads", []string{kindLinearizable, kindSequential, kindFollow}, nil},
 	{"permits", []string{"semaphore"}, nil},
 	{"all", []string{kindLinearizable, kindFollow}, []string{kindSequential}},
-	{"engine", []string{kindLinearizable}, []string{kindSequential}},
 	{"assume", []string{"rw-register", "transactions"}, []string{kindFollow}},
 	{"only-level", []string{kindTransactions}, []string{kindFollow}},
 	{"total", []string{"jepsen-bank"}, []string{kindFollow}},
@@ -91,6 +90,9 @@ func (f *checkFlags) flagsApply(command *cobra.Command, name string) error {
 	}
 	for _, s := range flagScopes {
 		if !command.Flags().Changed(s.flag) || slices.Contains(s.to, kind) || slices.Contains(s.to, name) {
+			continue
+		}
+		if s.flag == "init" && f.model.initFlag == initAny { // it is a reading, which every check takes
 			continue
 		}
 		flag, scope := command.Flag(s.flag), strings.Join(s.to, ", ")

@@ -23,6 +23,7 @@ func TestHistoryCases(t *testing.T) {
 	t.Run("structure", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "structure.txt"), 100) })
 	t.Run("results", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "results.txt"), 30) })
 	t.Run("mappings", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "mappings.txt"), 30) })
+	t.Run("rule", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "rule.txt"), 30) })
 	t.Run("guesses", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "guesses.txt"), 30) })
 }
 
@@ -52,7 +53,7 @@ func runHistoryCases(t *testing.T, name string) int {
 			assert.NotContains(t, output, rest, command)
 		case "?":
 			draft = fillIn(t, draft, rest)
-			require.NoError(t, os.WriteFile("draft.map", []byte(fromEmpty(draft)), 0o600))
+			require.NoError(t, os.WriteFile("draft.map", []byte(usualAnswers(draft)), 0o600))
 		default:
 			args, input, _ := strings.Cut(rest, " < ")
 			stdin, _ := os.ReadFile(input)
@@ -62,7 +63,7 @@ func runHistoryCases(t *testing.T, name string) int {
 			assert.Equal(t, marker, strconv.Itoa(code), "%s\n%s", command, output)
 			require.False(t, strings.ContainsAny(output, "\x1b\u009b\u202e"), "%s\n%q", command, output)
 			if draft = draftIn(errs); draft != "" {
-				require.NoError(t, os.WriteFile("draft.map", []byte(fromEmpty(draft)), 0o600))
+				require.NoError(t, os.WriteFile("draft.map", []byte(usualAnswers(draft)), 0o600))
 			}
 			if strings.HasPrefix(args, "check") && input == "" && code >= exitUsage {
 				followRemedies(t, args, output)
@@ -82,10 +83,13 @@ func draftIn(output string) string {
 	return ""
 }
 
-// fromEmpty gives the usual answer to a draft's question about the initial state.
-func fromEmpty(draft string) string {
-	return strings.Replace(draft, "\ninitial = ?", "\ninitial = empty", 1)
-}
+// usualAnswers answers the questions that a draft asks in advance, unless a case has done so.
+var usualAnswers = strings.NewReplacer(
+	"\ninitial = ?", "\ninitial = empty",
+	"\nresults = ?", "\nresults = ignored",
+	"\nadd-results = ?", "\nadd-results = new",
+	"\nreplies = ?", "\nreplies = literal",
+).Replace
 
 // fillIn answers the first open line of a draft that has the left side of an entry.
 func fillIn(t *testing.T, draft, entry string) string {
@@ -107,7 +111,7 @@ func followRemedies(t *testing.T, args, output string) {
 			remedies = append(remedies, proposedFlag.FindAllString(line, -1)...)
 		}
 	}
-	draft := fromEmpty(draftIn(output))
+	draft := usualAnswers(draftIn(output))
 	if draft != "" && !strings.Contains(draft, " = ?") {
 		remedies = append(remedies, "--mapping draft.map")
 	}

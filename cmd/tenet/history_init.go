@@ -1,12 +1,40 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
+
+// initAny is the value of --init that accepts every initial state, and anyStart its reading.
+const (
+	initAny                   = "any"
+	anyStart history.Readings = "initial=inferred"
+)
+
+// takeInit divides --init into an initial value and a reading. It returns an error if
+// --reading contradicts it.
+func (f *checkFlags) takeInit() error {
+	if f.model.initFlag == "" {
+		return nil
+	}
+	stated := f.input.chosenReadings().Answer("initial")
+	inUse := stated == "inferred" || stated == "distinct"
+	if stated != "" && inUse != (f.model.initFlag == initAny) {
+		return fmt.Errorf("--init %s contradicts --reading initial=%s: expected one of the two", quote(f.model.initFlag), stated)
+	}
+	if f.model.initFlag == initAny {
+		f.input.start = anyStart
+		return nil
+	}
+	f.model.init = f.model.initFlag
+	// The options of transaction and causal checks cannot tell --init nil from no flag.
+	f.input.start = "initial=default"
+	return nil
+}
 
 // The flag --init is in EDN, where old is a symbol and 5 a number. A log has the text
 // "old", and may have "5". The shell removes the quotes of --init "old", so the functions

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -28,11 +29,13 @@ func repeated(count int, template string) string {
 // TestOneRoundSettlesADraft edits the first draft of each input, and expects a
 // verdict. Each input has a violation, which a misread one would hardly show.
 func TestOneRoundSettlesADraft(t *testing.T) {
-	const screen = 45
+	const screen = 50
 	for _, test := range []struct {
 		file, input string
 		// answers replace each ?, and added is what the draft's comments offer.
 		answers, added string
+		// model is the answer to that question. The default is kv.
+		model string
 	}{{
 		file:    "many-keys.jsonl",
 		input:   repeated(300, `{"client":1,"reads":{"uN":null},"writes":{"uN":N},"start":N0,"end":N5}`+"\n") + `{"client":1,"reads":{"u1":2},"start":9000,"end":9001}`,
@@ -84,6 +87,7 @@ func TestOneRoundSettlesADraft(t *testing.T) {
 		answers: "1 = client; 2 = event; 3 = op; 4 = value",
 	}, {
 		file:    "stack.log",
+		model:   "stack",
 		input:   "# stack\npush 1 1 2\npeek -1 3 4\npop 1 5 6\n",
 		answers: "1 = op; 2 = value; 3 = start; 4 = end",
 		added:   "[outcomes 2]\n-1 = not-found",
@@ -105,7 +109,8 @@ func TestOneRoundSettlesADraft(t *testing.T) {
 			for answer := range strings.SplitSeq(test.answers, "; ") {
 				draft = fillIn(t, draft, answer)
 			}
-			require.NoError(t, os.WriteFile("draft.map", []byte(fromEmpty(draft)+test.added), 0o600))
+			draft = strings.Replace(draft, "\nmodel = ?", "\nmodel = "+cmp.Or(test.model, "kv"), 1)
+			require.NoError(t, os.WriteFile("draft.map", []byte(usualAnswers(draft)+test.added), 0o600))
 			code, out, errs := tenet(t, "", "history", "check", "--page", "none", "--mapping", "draft.map", test.file)
 			assert.Equal(t, 1, code, "%s%s%s", draft, out, errs)
 		})

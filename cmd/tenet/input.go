@@ -25,10 +25,12 @@ type inputFlags struct {
 	mapping     string
 	order       string
 	timeFormat  string
-	parsed      *format.Mapping // set when the mapping is first read, since it may be a pipe
-	packed      bool            // transactions may come packed
-	stdin       *rewindable     // set when standard input or a pipe is first read
-	reading     *format.Options // from format.Decide; overrides the flags
+	readings    []string
+	// start is the answer that --init gives, or "".
+	start  history.Readings
+	parsed *format.Mapping // set when the mapping is first read, since it may be a pipe
+	packed bool            // transactions may come packed
+	stdin  *rewindable     // set when standard input or a pipe is first read
 }
 
 func (f *inputFlags) register(command *cobra.Command) {
@@ -42,6 +44,7 @@ func (f *inputFlags) register(command *cobra.Command) {
 	command.Flags().StringVar(&f.mapping, "mapping", "", "`file` that says what the input's fields and words mean; a refusal prints a draft of it")
 	command.Flags().StringVar(&f.order, "order", "", "event order: file or time (default: file order, which the times must not contradict)")
 	command.Flags().StringVar(&f.timeFormat, "time-format", "", `Go layout of dates, such as "2/1/2006 15:04:05", or the unit of numbers, such as ms (default: ISO 8601 and other unambiguous forms)`)
+	command.Flags().StringSliceVar(&f.readings, "reading", nil, "answers to the questions that the input raises: any of "+strings.Join(history.Questions(), ", "))
 	complete(command, "format", names)
 	complete(command, "order", []string{string(format.OrderFile), string(format.OrderTime)})
 }
@@ -64,6 +67,10 @@ func (f *inputFlags) options() (format.Options, error) {
 		}
 		o.Fields[role] = name
 	}
+	o.Readings = f.chosenReadings()
+	if err := o.Readings.Validate(); err != nil {
+		return o, err
+	}
 	var err error
 	if o.Mapping, err = f.readMapping(); err != nil || f.format == "" {
 		return o, err
@@ -72,14 +79,16 @@ func (f *inputFlags) options() (format.Options, error) {
 	return o, err
 }
 
+// chosenReadings returns the answers of --reading and --init.
+func (f *inputFlags) chosenReadings() history.Readings {
+	return history.Readings(strings.Join(f.readings, ",")).Or(f.start)
+}
+
 // read reads the history in the named files, with a progress bar on a terminal.
 func (f *inputFlags) read(ctx context.Context, command *cobra.Command, paths []string) (*history.History, format.Info, error) {
 	options, err := f.options()
 	if err != nil {
 		return nil, format.Info{}, err
-	}
-	if f.reading != nil {
-		options = *f.reading
 	}
 	bar := newBar(command, "reading", sizeOf(paths[0]))
 	options.Progress, options.Packed = bar.at, f.packed && !f.independent
@@ -88,6 +97,7 @@ func (f *inputFlags) read(ctx context.Context, command *cobra.Command, paths []s
 	if err != nil {
 		return nil, info, err
 	}
+	h.Readings = options.Readings.Or(h.Readings)
 	if f.independent {
 		err = history.Independent(h)
 	}
@@ -136,33 +146,28 @@ func sizeOf(path string) int64 {
 
 // modelFlags has the flags that choose a model.
 type modelFlags struct {
-	name      string
-	config    string
-	init      string
-	failedCAS string
-	nilReads  string
-	permits   int
-	negative  bool
-	readings  []string
+	name   string
+	config string
+	// initFlag is the value of --init, and init that value unless it is initAny.
+	initFlag, init string
+	failedCAS      string
+	nilReads       string
+	permits        int
+	negative       bool
 }
 
 func (f *modelFlags) register(command *cobra.Command, names []string) {
 	flags := command.Flags()
-	flags.StringVarP(&f.name, "model", "m", "", "model to check against: one that tenet history --help lists, or MODULE.tla (default: inferred)")
+	flags.StringVarP(&f.name, "model", "m", "", "model to check against: one that tenet history --help lists, or MODULE.tla (required, unless the input or the mapping names it)")
 	flags.StringVar(&f.config, "config", "", "configuration `file` with the constants of --model MODULE.tla (default: MODULE.cfg, if it exists)")
-	flags.StringVar(&f.init, "init", "", "initial value, such as 0, text or {:x 0} (default: nil, unless the history shows another)")
+	flags.StringVar(&f.initFlag, "init", "", "initial value, such as 0, text or {:x 0}; or any, if the store was in use (default: an empty store)")
 	flags.StringVar(&f.failedCAS, "failed-cas", "not-applied", "meaning of a failed compare-and-set: not-applied (no effect) or observed (it saw another value)")
 	flags.StringVar(&f.nilReads, "nil-reads", "value", "meaning of a read of nil: value (the register held nil) or unknown (no information, as in Knossos)")
 	flags.IntVar(&f.permits, "permits", 0, "semaphore: the number of permits")
 	flags.BoolVar(&f.negative, "negative-balances", false, "bank, jepsen-bank: accounts may be overdrawn")
-	flags.StringSliceVar(&f.readings, "reading", nil, "how to read ambiguous operations: any of "+strings.Join(history.Questions(), ", "))
 	complete(command, "model", names)
 	complete(command, "failed-cas", []string{"not-applied", "observed"})
 	complete(command, "nil-reads", []string{"value", "unknown"})
-}
-
-func (f *modelFlags) chosenReadings() history.Readings {
-	return history.Readings(strings.Join(f.readings, ","))
 }
 
 // options returns the options of the model that the flags stand for.

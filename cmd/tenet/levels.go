@@ -36,7 +36,8 @@ type levelsReport struct {
 	// Verdict is valid if all levels hold, and invalid if one does not.
 	Verdict string     `json:"verdict"`
 	Levels  []levelRow `json:"levels"`
-	// Note, Notes and Assumptions are as in report.
+	// The other fields are as in report.
+	Questions   []history.Question   `json:"questions,omitempty"`
 	Note        string               `json:"note,omitempty"`
 	Notes       []string             `json:"notes,omitempty"`
 	Assumptions []history.Assumption `json:"assumptions,omitempty"`
@@ -74,7 +75,7 @@ func (f *checkFlags) checkLevels(ctx context.Context, command *cobra.Command, r 
 		return nil, fmt.Errorf("--consistency %q: expected at least one level", f.consistency)
 	}
 	t.Verdict, t.Note, t.Notes = engine.Valid.String(), r.Note, r.Notes
-	t.Assumptions = r.Assumptions
+	t.Assumptions, t.Questions = r.Assumptions, r.Questions
 	for _, worse := range []string{engine.Undecided.String(), engine.Invalid.String()} {
 		if slices.ContainsFunc(t.Levels, func(l levelRow) bool { return l.Verdict == worse }) {
 			t.Verdict = worse
@@ -84,6 +85,8 @@ func (f *checkFlags) checkLevels(ctx context.Context, command *cobra.Command, r 
 }
 
 func (t *levelsReport) outcome() string { return t.Verdict }
+
+func (t *levelsReport) questions() []history.Question { return t.Questions }
 
 // writePage does nothing: a table of verdicts has no page.
 func (*levelsReport) writePage(*checkFlags) error { return nil }
@@ -216,6 +219,7 @@ func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r
 				row.Anomaly = t.Anomalies[0].Anomaly
 			}
 		}
+		r.Questions = withQuestions(r.Questions, v.questions())
 		r.Assumptions, sameStart = of.Assumptions, of.verdict != nil && of.Init == ""
 		rows[at], notes[at], r.Notes = row, forLevel(name, note), of.Notes
 	}

@@ -66,7 +66,7 @@ func TestExitCodes(t *testing.T) {
 		{"history check -m register --consistency sequential testdata/good.ndjson", exitHolds, "valid: sequentially consistent (register)", ""},
 		{"history check -m register testdata/stale-read.edn", exitViolated, "VIOLATION", ""},
 		{"history check -m register --consistency sequential testdata/stale-read.edn", exitViolated, "uncertified", ""},
-		{"history check testdata/good.ndjson", exitHolds, "inferred --model register", ""},
+		{"history check testdata/good.ndjson", exitUsage, "", "tenet history check --model register testdata/good.ndjson"},
 		{"history check -m registre testdata/good.ndjson", exitUsage, "", `--model "registre": expected one of`},
 		{"history check -m register testdata/none.edn", exitUsage, "", "testdata/none.edn: no such file"},
 		{"history check -m register --format xml testdata/good.ndjson", exitUsage, "", `unknown format "xml"`},
@@ -77,18 +77,14 @@ func TestExitCodes(t *testing.T) {
 		{"history check -m register --consistency eventual testdata/good.ndjson", exitUsage, "", `--consistency "eventual"`},
 		{"history check -m register --memory lots testdata/good.ndjson", exitUsage, "", `--memory "lots": expected a size`},
 		{"history check -m register --timeout -1s testdata/good.ndjson", exitUsage, "", "--timeout -1s"},
-		{"history check -m register --engine magic testdata/good.ndjson", exitUsage, "", `unknown engine "magic"`},
 		{"history check -m register --total 3 testdata/good.ndjson", exitUsage, "", "--total does not apply to --model register"},
 		{"history check -m queue testdata/good.ndjson", exitUsage, "", "good.ndjson:1: model queue"},
 		{"history check -m register", exitUsage, "", "requires at least 1 arg(s)"},
 		{"history check -m counter --timeout 1ms " + hard, exitUndecided, "unknown", ""},
-		{"history check -m counter --engine frontier --timeout 300ms " + hard, exitUndecided, "time limit reached", ""},
 		{"history shrink -m register testdata/good.ndjson", exitUsage, "", "is valid: there is nothing to shrink"},
 		{"history convert --to etcd-json testdata/good.ndjson", exitUsage, "", "etcd-json"},
-		{"history stats testdata/stale-read.edn", exitHolds, "4, and 1 non-client events", ""},
 		{"histroy", exitUsage, "", "unknown command"},
 		{"history chek testdata/good.ndjson", exitUsage, "", "unknown command"},
-		{"history check -m cas-register --engine queue testdata/good.ndjson", exitUndecided, "none of the selected engines", ""},
 	} {
 		code, out, errs := tenet(t, "", strings.Fields(c.args)...)
 		require.Equal(t, c.code, code, "%s: %s%s", c.args, out, errs)
@@ -206,7 +202,7 @@ func TestHelpTeaches(t *testing.T) {
 	for _, word := range append(checkNames(), "jepsen-edn", "cas [OLD NEW]") {
 		require.Contains(t, out, word)
 	}
-	for _, command := range []string{"check", "convert", "stats", "shrink", "visualize"} {
+	for _, command := range []string{"check", "convert", "shrink", "visualize"} {
 		code, out, _ := tenet(t, "", "history", command, "--help")
 		require.Equal(t, exitHolds, code)
 		require.Contains(t, out, "FILE")

@@ -37,12 +37,14 @@ type report struct {
 	// verdicts.
 	Reason string `json:"reason,omitempty"`
 	Why    string `json:"why,omitempty"`
+	// Questions are what the user has to answer, if that is why there is no verdict.
+	Questions []history.Question `json:"questions,omitempty"`
 	// Anomaly names the known anomaly that explains the violation, if one does.
 	Anomaly string `json:"anomaly,omitempty"`
 	// Note qualifies the verdict: it names a flag with which the violation
 	// disappears, or a difference from another checker.
 	Note string `json:"note,omitempty"`
-	// Notes lists what was inferred, skipped or ignored in the input.
+	// Notes lists what was skipped or ignored in the input.
 	Notes []string `json:"notes,omitempty"`
 	// Assumptions has the notes on which the verdict and its certificate rest.
 	Assumptions []history.Assumption `json:"assumptions,omitempty"`
@@ -62,14 +64,8 @@ type report struct {
 	Page     string           `json:"page,omitempty"`
 	Seconds  float64          `json:"seconds"`
 
-	// rivals are the other models that fit the operations, if Model was inferred.
-	rivals []string
 	// timeScale is the history.History.TimeScale of a stream.
 	timeScale int64
-	// isInferred is true if only the operations show the Model.
-	isInferred bool
-	// presumesEmptyText is true if keys start as "" only because of the format.
-	presumesEmptyText bool
 
 	history  *history.History
 	verdict  *linearizability.Verdict
@@ -172,7 +168,8 @@ func (r *report) fill(v *linearizability.Verdict) {
 	r.verdict, r.history = v, cmp.Or(v.History, r.history)
 	r.Verdict, r.Engine, r.Operations, r.Objects = v.Outcome.String(), v.EnginesUsed(), v.Operations, len(v.Parts)
 	r.Consistency = v.Consistency.String()
-	r.Ignored, r.Certified, r.Init, r.Why, r.Seconds = r.history.Ignored, v.Certified, v.InitWhy, v.Why, v.Elapsed.Seconds()
+	r.Ignored, r.Certified, r.Init, r.Why, r.Seconds = r.history.Ignored, v.Certified, v.InitWhy, whyOf(v.Why, v.Questions), v.Elapsed.Seconds()
+	r.Questions = v.Questions
 	r.earliest = -1
 	r.assume(v.Assumptions)
 	if v.Failed == nil {

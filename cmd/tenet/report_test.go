@@ -11,9 +11,9 @@ import (
 )
 
 func TestPageRelatesItsCountsOfOperations(t *testing.T) {
-	const calls = "op,value,start,end,status\nwrite,1,1,2,ok\nwrite,2,3,4,fail\nread,2,5,6,ok\n"
+	const calls = "op,value,start,end,status\nwrite,1,1,2,ok\nwrite,2,3,4,aborted\nread,2,5,6,ok\n"
 	file := filepath.Join(t.TempDir(), "page.html")
-	code, _, errs := tenet(t, calls, "history", "check", "--page", file, "-")
+	code, _, errs := tenet(t, calls, "history", "check", "-m", "register", "--init", "nil", "--page", file, "-")
 	require.Equal(t, exitViolated, code, errs)
 	page, err := os.ReadFile(file)
 	require.NoError(t, err)

@@ -60,12 +60,15 @@ func (f *checkFlags) shrink(command *cobra.Command, paths []string) (*history.Hi
 	}
 	ctx, stop := limit(command.Context(), options)
 	defer stop()
-	r, _, err := f.loadAndCheck(ctx, command, paths, (*checkFlags).checkShrinkable)
-	switch {
-	case r == nil:
+	if err := f.takeInit(); err != nil {
 		return nil, err
-	case err != nil:
-		return nil, f.withSuggestion(r, err)
+	}
+	r, info, err := f.load(ctx, command, paths)
+	if err == nil {
+		err = f.checkShrinkable(ctx, command, r, info)
+	}
+	if err != nil {
+		return nil, f.withAdvice(ctx, command, paths, r, err)
 	}
 	h, path := r.history, r.File
 	printNotes(command, strings.Join(append(r.Notes, r.Note), "\n"))
@@ -74,6 +77,7 @@ func (f *checkFlags) shrink(command *cobra.Command, paths []string) (*history.Hi
 		return nil, fmt.Errorf("%s is valid: there is nothing to shrink", path)
 	case r.Verdict != "invalid" || len(r.evidence) == 0:
 		fmt.Fprintf(command.ErrOrStderr(), "%s: undecided, or no smaller history was found: %s\n", path, r.Why)
+		printQuestions(command.ErrOrStderr(), command, paths, r.Questions)
 		return nil, exitCode(exitUndecided)
 	}
 	fmt.Fprintf(command.ErrOrStderr(), "%s: %d of %d operations, %s: %s\n", path, len(r.evidence), len(h.Operations), certainty(r), r.Reason)
@@ -93,11 +97,12 @@ func (f *checkFlags) shrink(command *cobra.Command, paths []string) (*history.Hi
 }
 
 // checkShrinkable is like check, but refuses histories of transactions.
-func (f *checkFlags) checkShrinkable(ctx context.Context, command *cobra.Command, r *report, info format.Info) (printed, error) {
+func (f *checkFlags) checkShrinkable(ctx context.Context, command *cobra.Command, r *report, info format.Info) error {
 	if f.kind(r.Model) == kindTransactions {
-		return nil, fmt.Errorf("shrink does not apply to --model %s: tenet history check lists the transactions of each anomaly", r.Model)
+		return fmt.Errorf("shrink does not apply to --model %s: tenet history check lists the transactions of each anomaly", r.Model)
 	}
-	return f.check(ctx, command, r, info)
+	_, err := f.check(ctx, command, r, info)
+	return err
 }
 
 func certainty(r *report) string {

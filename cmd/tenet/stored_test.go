@@ -13,7 +13,7 @@ import (
 const storedFiles = releasedData + "/234cdcbd"
 
 func TestStoredMappingIsRead(t *testing.T) {
-	code, out, errs := tenet(t, "", "history", "check", "--page", "none", "--mapping", storedFiles+"/store.map", storedFiles+"/store.jsonl")
+	code, out, errs := tenet(t, "", "history", "check", "--page", "none", "--model", "kv", "--mapping", storedFiles+"/store.map", storedFiles+"/store.jsonl")
 	require.Equal(t, exitViolated, code, out+errs)
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/format"
+	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
@@ -79,6 +80,7 @@ func (f *checkFlags) checkTransactions(ctx context.Context, command *cobra.Comma
 	v, err := await(ctx, func() (*transaction.Verdict, error) { return transaction.Check(ctx, r.history, o) })
 	if err == nil {
 		r.assume(v.Assumptions)
+		r.Questions = v.Questions
 	}
 	return v, err
 }
@@ -91,6 +93,8 @@ func (f *checkFlags) isRepeatableRead(m transaction.Model) bool {
 }
 
 func (t *transactionReport) outcome() string { return t.Verdict }
+
+func (t *transactionReport) questions() []history.Question { return t.Questions }
 
 func (t *transactionReport) writePage(f *checkFlags) error {
 	var err error

@@ -47,6 +47,7 @@ type transactionReport struct {
 	Anomalies   []anomalyReport      `json:"anomalies,omitempty"`
 	Omitted     int                  `json:"omitted,omitempty"`
 	Why         string               `json:"why,omitempty"`
+	Questions   []history.Question   `json:"questions,omitempty"`
 	Note        string               `json:"note,omitempty"`
 	Notes       []string             `json:"notes,omitempty"`
 	Assumptions []history.Assumption `json:"assumptions,omitempty"`
@@ -167,6 +168,10 @@ func newLevelsReport(r *report, v *transaction.Verdict) *transactionReport {
 	}
 	t := newTransactionReport(r, v.History, v.Outcome, v.Model.LevelName(v.Level), findings)
 	t.Certified, t.Why, t.Omitted, t.Seconds = v.Certified, v.Why, v.Omitted, v.Elapsed.Seconds()
+	t.Questions = v.Questions
+	if v.Outcome == engine.Undecided {
+		t.Why = whyOf(v.Why, v.Questions)
+	}
 	t.Holds, t.Violated, t.Undecided = names(v, v.Strongest()), names(v, v.Weakest()), names(v, v.Undecided())
 	for i := range v.Levels {
 		l := &v.Levels[i]

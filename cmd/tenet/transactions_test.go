@@ -52,7 +52,6 @@ func TestTransactionExitCodes(t *testing.T) {
 		{writeSkew, "-m list-append --follow", exitUsage, "", "--follow does not apply to --model list-append"},
 		{writeSkew, "-m list-append --consistency cc", exitUsage, "", `unknown isolation level "cc"`},
 		{writeSkew, "-m list-append --assume session-order", exitUsage, "", "--assume does not apply"},
-		{writeSkew, "-m list-append --engine zones", exitUsage, "", "--engine does not apply"},
 		{writeSkew, "-m list-append --init 0", exitUsage, "", "--init does not apply"},
 		{writeSkew, "-m list-append --idle 1s", exitUsage, "", "--idle needs --follow"},
 		{writeSkew, "-m list-append --all", exitUsage, "", "--all does not apply"},

@@ -92,11 +92,11 @@ func TestObjectsInUse(t *testing.T) {
 	runVerdicts(t, []verdictCase{
 		{"etcd", etcd, "-m etcd", exitHolds, []string{"the store was in use before the recording began: at revision 7"}},
 		{"etcd, with a stale read", etcd + stale, "-m etcd", exitViolated, nil},
-		{"kv", kv, "-m kv", exitHolds, []string{`the initial value of key "b" is "y"`}},
-		{"kv, sequential", kv, "-m kv --consistency sequential", exitHolds, nil},
-		{"kv, followed", kv, "-m kv --follow --format jepsen-edn", exitHolds, nil},
+		{"kv", kv, "-m kv --init any", exitHolds, []string{`the initial value of key "b" is "y"`}},
+		{"kv, sequential", kv, "-m kv --init any --consistency sequential", exitHolds, nil},
+		{"kv, followed", kv, "-m kv --init any --follow --format jepsen-edn", exitHolds, nil},
 		{"kv that is known to begin with nil", kv, "-m kv --init nil", exitViolated, nil},
-		{"counter", counter, "-m counter", exitHolds, []string{"the initial value is 5"}},
+		{"counter", counter, "-m counter --init any", exitHolds, []string{"the initial value is 5"}},
 		{"counter that is known to begin with 0", counter, "-m counter --init 0", exitViolated, nil},
 	})
 }
@@ -119,14 +119,14 @@ func TestDifferencesFromOtherTools(t *testing.T) {
 		{"nil reads unknown, of a transaction", txn, "-m multi-register --nil-reads unknown", exitHolds, nil},
 		{"nil reads of a queue", nilRead, "-m queue --nil-reads unknown", exitUsage, []string{"no reads whose nil"}},
 		{"mutex released by another", lock, "-m mutex", exitViolated, []string{"disappears with --model semaphore"}},
-		{"the same for Knossos", lock, "-m semaphore", exitHolds, nil},
+		{"the same for Knossos", lock, "-m semaphore --permits 1", exitHolds, nil},
 		{"stale reads of set-full", stale, "-m set-full", exitViolated, []string{"Jepsen's set-full allows stale reads unless"}},
 		{"allowed", stale, "-m set-full --allow-stale", exitHolds, nil},
 		{"repeatable read of DBCop", fractured, "--consistency repeatable-read", exitHolds, []string{"repeatable-read holds"}},
 		{"read atomic of DBCop", fractured, "--consistency atomic-read", exitViolated, []string{"read-atomic does not hold"}},
 		{"reads that do not repeat", fuzzy, "--consistency repeatable-read", exitViolated, []string{"non-repeatable-read (Elle: internal)"}},
 		{"reads that need not repeat", fuzzy, "--consistency committed-read", exitHolds, nil},
-		{"AWDIT's keys have no initial value", unwritten, "--consistency read-committed", exitUndecided, []string{"--init 0"}},
+		{"AWDIT's keys have no initial value", unwritten, "--consistency read-committed", exitUndecided, []string{"every key starts as 0"}},
 		{"as the user confirms", unwritten, "--consistency read-committed --init nil", exitViolated, []string{"garbage-read"}},
 		{"unless they are given one", unwritten, "--consistency read-committed --init 0", exitHolds, nil},
 	})

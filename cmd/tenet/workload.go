@@ -61,8 +61,9 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 		return err
 	}
 	r.Seconds = time.Since(start).Seconds()
-	r.Verdict, r.Why, r.Omitted, r.Operations, r.Ignored, r.earliest = v.Outcome.String(), v.Why, v.Omitted, len(h.Operations), h.Ignored, -1
+	r.Verdict, r.Why, r.Omitted, r.Operations, r.Ignored, r.earliest = v.Outcome.String(), whyOf(v.Why, v.Questions), v.Omitted, len(h.Operations), h.Ignored, -1
 	r.Engine = "workload"
+	r.Questions = v.Questions
 	r.assume(v.Assumptions)
 	r.Note = strings.Join(append(v.Notes, workloadDifference(r.Model, v)...), "; ")
 	for _, found := range v.Findings {

@@ -8,7 +8,7 @@
 //		t, err := times.Parse(row.Cell(at))
 //	}
 //
-// It accepts UTF-8 and UTF-16, all line endings, and cells separated by tabs,
+// It accepts UTF-8, UTF-16 with a byte order mark, all line endings, and cells separated by tabs,
 // semicolons, bars, commas or spaces, with quotes as in RFC 4180. It skips
 // comments (#), empty rows, titles above the header and repeated headers. Input
 // that could mean two things is an error.
@@ -62,12 +62,15 @@ type Reader struct {
 	Skipped int
 	// Ragged makes All accept rows with more cells than the header.
 	Ragged bool
+	// ReuseCells lets All overwrite the slice of a row's cells with those of the next row.
+	ReuseCells bool
 	// Doubtful is the first skipped line that may be data, or 0: a title with
 	// several cells, or a row whose first cell begins with #.
 	Doubtful int
 
 	lines *Lines
 	ahead []string // lines that were read but not yet split
+	cells *splitter
 }
 
 // Named returns a predicate that matches any of the names, ignoring case.
@@ -105,7 +108,11 @@ func newReader(in io.Reader, known, onlyColumn func(string) bool) (*Reader, erro
 			r.Skipped++
 		}
 	}
+	var err error
 	r.Separator = separator(r.ahead, onlyColumn)
+	if r.cells, err = newSplitter(r.Separator, r.line); err != nil {
+		return nil, err
+	}
 	for len(r.ahead) > 0 {
 		row, err := r.next()
 		if errors.Is(err, io.EOF) {
@@ -137,6 +144,7 @@ func (r *Reader) isHeader(row Row) bool { return r.HasHeader && slices.Equal(row
 // All returns the rows of data. It ends after an error, and can be used once.
 func (r *Reader) All() iter.Seq2[Row, error] {
 	return func(yield func(Row, error) bool) {
+		r.cells.csv.ReuseRecord = r.ReuseCells
 		for i := 0; ; i++ {
 			var row Row
 			var err error
@@ -305,64 +313,8 @@ func (r *Reader) next() (Row, error) {
 			}
 			continue
 		}
-		if cells, err := r.split(text, line); err != nil || filled(cells) > 0 {
+		if cells, err := r.cells.split(text, line); err != nil || filled(cells) > 0 {
 			return Row{line, cells}, err
-		}
-	}
-}
-
-// split splits a line into cells. It reads more lines while a quote is open.
-func (r *Reader) split(text string, line int) ([]string, error) {
-	cells := make([]string, 0, len(r.Header))
-	if r.Separator == ' ' {
-		text = strings.TrimSpace(text)
-	}
-	for more, inTime := true, false; more; {
-		var cell, inQuotes string
-		text = strings.TrimLeft(text, " ")
-		isQuoted := strings.HasPrefix(text, `"`)
-		if isQuoted {
-			var err error
-			if inQuotes, text, err = r.unquote(text[1:], line); err != nil {
-				return nil, err
-			}
-		}
-		cell, text, more = strings.Cut(text, string(rune(r.Separator)))
-		cell = strings.TrimSpace(cell)
-		switch {
-		case isQuoted && cell != "":
-			return nil, Errorf(line, `%.40q follows a closing quote: write a quote inside quotes as ""`, cell)
-		case len(cells) == MaxColumns:
-			return nil, Errorf(line, "more than %d columns: expected one record per line", MaxColumns)
-		case inTime && afterDate.MatchString(cell):
-			cells[len(cells)-1] += " " + cell
-		default:
-			cells = append(cells, inQuotes+cell)
-			inTime = r.Separator == ' ' && date.MatchString(cell)
-		}
-	}
-	return cells, nil
-}
-
-// unquote returns the text before and after the closing quote.
-func (r *Reader) unquote(text string, line int) (cell, rest string, err error) {
-	var b strings.Builder
-	for {
-		before, after, found := strings.Cut(text, `"`)
-		b.WriteString(before)
-		switch {
-		case found && strings.HasPrefix(after, `"`):
-			b.WriteByte('"')
-			text = after[1:]
-		case found:
-			return b.String(), after, nil
-		default:
-			b.WriteByte('\n')
-			if text, _, err = r.line(); errors.Is(err, io.EOF) || b.Len() > MaxLine {
-				return "", "", Errorf(line, "a quote is not closed")
-			} else if err != nil {
-				return "", "", err
-			}
 		}
 	}
 }

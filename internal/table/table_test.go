@@ -36,7 +36,7 @@ func TestRows(t *testing.T) {
 		"node,0\nnode,1":                      "1|2 1:node|0 2:node|1",
 		"\ufeffx; y\r\n\r\n0,5; a\r;\n1;b":    "x|y 3:0,5|a 5:1|b",
 		"\xff\xfe1\x00\t\x00\x3d\xd8\x00\xde": "1|2 1:1|😀",
-		"\x001\x00|\x00a":                     "1|2 1:1|a",
+		"\xfe\xff\x001\x00|\x00a":             "1|2 1:1|a",
 		"sep=,\n1,a;b\n2,c;d":                 "1|2 2:1|a;b 3:2|c;d",
 		"# a\nDate,2026-03-02\ntime,x\n0,a\ntime,x\n1,b": "time|x 4:0|a 6:1|b",
 		"time\n0,5\n1,5": "time 2:0,5 3:1,5",
@@ -45,7 +45,7 @@ func TestRows(t *testing.T) {
 		"0,a\n1,b,c":                                   `line 2: 3 columns, expected 2; quote a value that contains ','`,
 		"0,a\n1,\"b\n2,c":                              "line 2: a quote is not closed",
 		"0,\"a\"b":                                     `line 1: "b" follows a closing quote: write a quote inside quotes as ""`,
-		"PK\x03\x04\x00":                               "line 1: the input is not text: unpack an archive, or save a workbook as CSV",
+		"PK\x03\x04\x00":                               "line 1: the input is not text: unpack an archive, save a workbook as CSV, or save UTF-16 with a byte order mark",
 		"\xff\xfe1\x002":                               "line 1: the UTF-16 text ends in the middle of a character",
 	} {
 		require.Equal(t, want, read(iotest.OneByteReader(strings.NewReader(text))), "%q", text)

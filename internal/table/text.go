@@ -3,13 +3,14 @@ package table
 import (
 	"bufio"
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // MaxLine is the maximum size of a line, and of a row that spans lines.
@@ -29,66 +30,28 @@ func Errorf(line int, format string, args ...any) error {
 	return &Error{line, fmt.Errorf(format, args...)}
 }
 
-// Decode returns the text of r as UTF-8, without a byte order mark. It detects
-// UTF-16 by the mark, or by the zero bytes of the first two characters.
+// Decode returns the text of r without a byte order mark. If the mark is that of UTF-16,
+// the text is converted to UTF-8. Other bytes are kept as they are, also invalid ones.
 func Decode(r io.Reader) *bufio.Reader {
-	in := bufio.NewReader(r)
-	var b [4]byte
-	start, err := in.Peek(len(b))
-	if err != nil && !errors.Is(err, io.EOF) {
-		return bufio.NewReader(&utf16Reader{err: err})
+	return bufio.NewReader(transform.NewReader(r, lossless{unicode.BOMOverride(transform.Nop)}))
+}
+
+// ErrInvalidUTF16 is the error of a reader from [Decode] for text that it cannot convert.
+var ErrInvalidUTF16 = errors.New("the UTF-16 text is cut off, or has an invalid character: expected a complete file")
+
+// lossless refuses what a decoder would replace. Two different values must not become equal.
+type lossless struct{ transform.Transformer }
+
+func (t lossless) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
+	written, read, err = t.Transformer.Transform(dst, src, atEOF)
+	replacement := []byte(string(utf8.RuneError))
+	if at := bytes.Index(dst[:written], replacement); at >= 0 && !bytes.Contains(src[:read], dst[:written]) {
+		return at, read, ErrInvalidUTF16
 	}
-	copy(b[:], start)
-	switch {
-	case b[0] == 0xff && b[1] == 0xfe, b[0] != 0 && b[1] == 0 && b[2] != 0 && b[3] == 0:
-		in = bufio.NewReader(&utf16Reader{in: in, order: binary.LittleEndian})
-	case b[0] == 0xfe && b[1] == 0xff, b[0] == 0 && b[1] != 0 && b[2] == 0 && b[3] != 0:
-		in = bufio.NewReader(&utf16Reader{in: in, order: binary.BigEndian})
-	}
-	if start, _ := in.Peek(len(bom)); string(start) == bom {
-		_, _ = in.Discard(len(bom))
-	}
-	return in
+	return written, read, err
 }
 
 const bom = "\ufeff"
-
-// utf16Reader converts UTF-16 to UTF-8. Its error is sticky.
-type utf16Reader struct {
-	in      io.Reader
-	order   binary.ByteOrder
-	unit    [2]byte
-	pending []byte
-	err     error
-}
-
-func (u *utf16Reader) Read(p []byte) (int, error) {
-	for len(u.pending) < len(p) && u.err == nil {
-		r := u.next()
-		if utf16.IsSurrogate(r) {
-			r = utf16.DecodeRune(r, u.next())
-		}
-		if u.err == nil {
-			u.pending = utf8.AppendRune(u.pending, r)
-		}
-	}
-	if len(u.pending) == 0 {
-		return 0, u.err
-	}
-	n := copy(p, u.pending)
-	u.pending = append(u.pending[:0], u.pending[n:]...)
-	return n, nil
-}
-
-func (u *utf16Reader) next() rune {
-	if _, u.err = io.ReadFull(u.in, u.unit[:]); errors.Is(u.err, io.ErrUnexpectedEOF) {
-		u.err = ErrTruncated
-	}
-	return rune(u.order.Uint16(u.unit[:]))
-}
-
-// ErrTruncated is the error of a reader from [Decode] for incomplete UTF-16.
-var ErrTruncated = errors.New("the UTF-16 text ends in the middle of a character")
 
 // Lines reads lines that end in LF, CRLF or CR, from UTF-8 or UTF-16 text.
 type Lines struct {
@@ -100,9 +63,9 @@ type Lines struct {
 // NewLines returns a reader of the lines of r.
 func NewLines(r io.Reader) *Lines {
 	scanner := bufio.NewScanner(Decode(r))
-	scanner.Buffer(nil, MaxLine)
+	scanner.Buffer(make([]byte, 64<<10), MaxLine)
 	scanner.Split(func(data []byte, atEOF bool) (int, []byte, error) {
-		switch i := bytes.IndexAny(data, "\r\n"); {
+		switch i := indexOfBreak(data); {
 		case i >= 0 && bytes.HasPrefix(data[i:], []byte("\r\n")):
 			return i + 2, data[:i], nil
 		case i >= 0 && (data[i] == '\n' || i+1 < len(data) || atEOF):
@@ -115,6 +78,19 @@ func NewLines(r io.Reader) *Lines {
 	return &Lines{scanner: scanner}
 }
 
+// indexOfBreak returns the position of the first CR or LF, or -1. It is much faster than
+// bytes.IndexAny.
+func indexOfBreak(data []byte) int {
+	feed := bytes.IndexByte(data, '\n')
+	if feed >= 0 {
+		data = data[:feed]
+	}
+	if at := bytes.IndexByte(data, '\r'); at >= 0 {
+		return at
+	}
+	return feed
+}
+
 // Next returns the next line without its ending, or [io.EOF]. It rejects binary
 // data, and a line longer than [MaxLine] without reading the rest of it.
 func (l *Lines) Next() (string, error) {
@@ -124,7 +100,7 @@ func (l *Lines) Next() (string, error) {
 			return "", io.EOF
 		case errors.Is(err, bufio.ErrTooLong):
 			return "", Errorf(l.Number+1, "longer than %d MiB: expected one record per line", MaxLine>>20)
-		case errors.Is(err, ErrTruncated):
+		case errors.Is(err, ErrInvalidUTF16):
 			return "", &Error{max(l.Number, 1), err}
 		default:
 			return "", err
@@ -133,7 +109,7 @@ func (l *Lines) Next() (string, error) {
 	l.Number++
 	line := l.scanner.Text()
 	if strings.IndexByte(line, 0) >= 0 {
-		return "", Errorf(l.Number, "the input is not text: unpack an archive, or save a workbook as CSV")
+		return "", Errorf(l.Number, "the input is not text: unpack an archive, save a workbook as CSV, or save UTF-16 with a byte order mark")
 	}
 	return strings.TrimPrefix(line, bom), nil // concatenated files have several marks
 }

@@ -30,10 +30,11 @@ func CheckPartition(m model.Model, h *history.History, parts [][]int32) error {
 	whole := map[history.Value]bool{} // keys that are one object
 	home := map[object]int{}
 	check := func(o object, at int) bool {
-		if home[o] == 0 {
-			home[o] = at
+		first := home[o]
+		if first == 0 {
+			home[o], first = at, at
 		}
-		return at != 0 && home[o] == at
+		return at != 0 && first == at
 	}
 	first := 1
 	if partitioner == nil {

@@ -25,7 +25,7 @@ func NewProblem(m model.Model, h *history.History) (*Problem, error) {
 func NewPart(m model.Model, h *history.History, index []int32) (*Problem, error) {
 	p := &Problem{Model: m, History: h}
 	p.Index, p.Class = make([]int32, 0, len(index)), make([]int32, 0, len(index))
-	classes := newClasses()
+	classes := newClasses(len(index))
 	for _, i := range index {
 		op := &h.Operations[i]
 		action, err := model.Decode(m, op)

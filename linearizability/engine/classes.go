@@ -2,6 +2,7 @@ package engine
 
 import (
 	"hash/maphash"
+	"math/bits"
 
 	"github.com/tenet-go/tenet/linearizability/model"
 )
@@ -15,7 +16,9 @@ type classes struct {
 	seed   maphash.Seed
 	blocks [][]model.Action // classBlock in each but the last
 	count  int
-	table  []classSlot // a power of two of them, at most half in use
+	// firstBlock is the capacity of the first block. To grow it would triple the garbage.
+	firstBlock int
+	table      []classSlot // a power of two of them, at most half in use
 }
 
 // classSlot is free if next is 0.
@@ -27,8 +30,11 @@ type classSlot struct {
 // classBlock is a power of two.
 const classBlock = 1 << 12
 
-func newClasses() *classes {
-	return &classes{seed: maphash.MakeSeed(), table: make([]classSlot, 16)}
+// newClasses returns a table for the actions of about n operations.
+func newClasses(n int) *classes {
+	first := min(n, classBlock)
+	slots := max(16, 2<<bits.Len(uint(first)))
+	return &classes{seed: maphash.MakeSeed(), firstBlock: first, table: make([]classSlot, slots)}
 }
 
 // number returns the number of a's class.
@@ -73,11 +79,11 @@ func (c *classes) grow() {
 
 func (c *classes) add(a *model.Action) {
 	if c.count%classBlock == 0 {
-		var block []model.Action
-		if c.count > 0 { // a whole block would be too large for a few classes
-			block = make([]model.Action, 0, classBlock)
+		size := classBlock
+		if c.count == 0 {
+			size = c.firstBlock
 		}
-		c.blocks = append(c.blocks, block)
+		c.blocks = append(c.blocks, make([]model.Action, 0, size))
 	}
 	last := &c.blocks[len(c.blocks)-1]
 	*last = append(*last, *a)
@@ -87,7 +93,7 @@ func (c *classes) add(a *model.Action) {
 // all returns the classes by number. Nothing may be added afterwards.
 func (c *classes) all() []model.Action {
 	c.table = nil
-	if len(c.blocks) == 1 {
+	if len(c.blocks) == 1 && 2*c.count > cap(c.blocks[0]) {
 		return c.blocks[0]
 	}
 	list := make([]model.Action, 0, c.count)

@@ -14,7 +14,7 @@ import (
 func TestClassesAreThoseOfAMap(t *testing.T) {
 	for _, values := range []int64{1, 5, 300, 4 * classBlock} {
 		rng := rand.New(rand.NewPCG(1, uint64(values)))
-		c, number, all := newClasses(), map[model.Action]int32{}, []model.Action(nil)
+		c, number, all := newClasses(0), map[model.Action]int32{}, []model.Action(nil)
 		for range 3 * values {
 			a := model.Action{Op: model.Op(rng.IntN(3)), Known: rng.IntN(2) == 0, A: history.Int(rng.Int64N(values)), B: history.Bool(rng.IntN(2) == 0)}
 			want, seen := number[a]
@@ -30,7 +30,7 @@ func TestClassesAreThoseOfAMap(t *testing.T) {
 
 // Actions with the same hash have different classes.
 func TestClassesOfOneHash(t *testing.T) {
-	c := newClasses()
+	c := newClasses(0)
 	for i := range int64(20) {
 		a := model.Action{Op: model.Read, A: history.Int(i)}
 		slot := c.find(7, &a)
@@ -48,4 +48,4 @@ func TestClassesOfOneHash(t *testing.T) {
 	}
 }
 
-func TestNoClasses(t *testing.T) { require.Empty(t, newClasses().all()) }
+func TestNoClasses(t *testing.T) { require.Empty(t, newClasses(0).all()) }

@@ -1,14 +1,10 @@
 package follow
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 
-	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/engine/frontier"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/account"
@@ -22,6 +18,7 @@ type Checker struct {
 	status  Status // without the fields that Status computes
 	// given is the caller's model, and model the one that is checked.
 	given, model model.Model
+	account      *account.Account
 	reading
 	start
 	anyKnown bool // the model has used an operation of known outcome
@@ -31,12 +28,11 @@ type Checker struct {
 	objects []*object  // in order of their first operations
 	byKey   map[history.Value]*object
 
-	// begin holds the events so far, while keeps is true. They serve to infer
-	// the initial state, and to check other readings.
+	// begin holds the events so far, while keeps is true. They serve to begin
+	// again, and to ask whether another initial state explains a violation.
 	begin      []history.Event
 	keeps      bool
-	mayInfer   bool
-	toBeJudged []history.Event // events to judge again, after the initial state was inferred
+	toBeJudged []history.Event // events to judge again, after a restart
 	closed     bool
 	err        error // a flaw of the input
 }
@@ -52,15 +48,15 @@ func New(m model.Model, o Options) (*Checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := account.New(o.Name, o.Readings, account.Subject{Model: m, Infer: true, StartsEmpty: o.StartsEmpty})
+	a, err := account.New(o.Name, o.Readings, account.Subject{Model: m, Stream: true, StartsEmpty: o.StartsEmpty, Missing: o.Missing})
 	if err != nil {
 		return nil, err
 	}
 	if m.Name() == "etcd" {
 		a.Assume(0, "reads of old revisions may not be checked without the whole history")
 	}
-	c := &Checker{options: o, given: m, keeps: o.Infer > 0}
-	c.reading = reading{account: a, owners: map[string]int64{}}
+	c := &Checker{options: o, given: m, account: a, keeps: o.Infer > 0}
+	c.owners = map[string]int64{}
 	c.reread()
 	return c, nil
 }
@@ -68,8 +64,8 @@ func New(m model.Model, o Options) (*Checker, error) {
 // restart begins from the first event, with m.
 func (c *Checker) restart(m model.Model, initWhy string) {
 	c.model, c.status, c.toBeJudged = m, Status{Model: m, InitWhy: initWhy}, c.begin
-	c.review, c.assumed, c.excused = nil, nil, nil
-	c.anyKnown, c.compared, c.disagreement = false, engine.Undecided, ""
+	c.excused, c.startQuestions = nil, nil
+	c.anyKnown = false
 	c.pairing, c.objects, c.byKey = newPairing(c.options.Name), nil, map[history.Value]*object{}
 }
 
@@ -132,13 +128,11 @@ func (c *Checker) take(ctx context.Context, e history.Event) error {
 	if err := c.pair(e); err != nil {
 		return err
 	}
-	c.eachOther(func(other *Checker) error { return other.pair(e) })
 	if e.Type != history.EventInvoke {
 		if restarted, err := c.observe(); restarted || err != nil {
 			return err
 		}
 	}
-	c.eachOther(func(other *Checker) error { return other.apply(ctx, e.Type) })
 	return c.apply(ctx, e.Type)
 }
 
@@ -181,7 +175,7 @@ func (c *Checker) objectOf(key history.Value) *object {
 
 // complete settles an operation with its outcome, unless it was given up before.
 func (c *Checker) complete(op *operation) error {
-	c.account.Rewrite(&op.Operation, &c.answers)
+	c.account.Rewrite(&op.Operation)
 	switch op.Status {
 	case history.Info:
 		c.status.Unknown++
@@ -220,6 +214,9 @@ func (c *Checker) unknown(op *operation) error {
 // settle decides that op is checked as if it were the operation as.
 func (c *Checker) settle(op *operation, as *history.Operation) error {
 	action, err := model.Decode(c.model, as)
+	if err != nil && !errors.Is(err, model.ErrUnknownFunction) && c.account.Questions() != nil {
+		action, err = model.Action{}, nil // an answer may give the result a meaning
+	}
 	if err != nil {
 		return &history.Error{Name: c.options.Name, Line: int(op.CallLine), Msg: fmt.Sprintf("model %s: %v", c.model.Name(), err)}
 	}
@@ -245,11 +242,11 @@ func (c *Checker) judge(ctx context.Context, o *object, least int) error {
 		if death == nil {
 			continue
 		}
-		if c.infer() || c.adopt(ctx) {
+		if c.tryAnotherStart() {
 			return nil
 		}
-		if err := c.unsoundness(); err != nil {
-			return err
+		if c.unsound != nil {
+			return c.unsound
 		}
 		c.report(ctx, o, death)
 		o.end()
@@ -270,17 +267,11 @@ func (c *Checker) report(ctx context.Context, o *object, death *frontier.Death) 
 		return
 	}
 	c.status.Violations = append(c.status.Violations, confirmed)
-	c.compare(ctx, engine.Invalid)
 }
 
 // Flush checks all events that can be checked, however few. Its errors are those
 // of Add.
 func (c *Checker) Flush(ctx context.Context) error {
-	for _, other := range c.others {
-		if err := other.Flush(ctx); err != nil && other.err == nil {
-			return err
-		}
-	}
 	for {
 		if err := c.goOn(ctx); err != nil {
 			return err
@@ -308,7 +299,7 @@ func (c *Checker) Close(ctx context.Context) error {
 		if err := c.goOn(ctx); err != nil {
 			return err
 		}
-		open := slices.SortedFunc(maps.Values(c.pairing.open), func(a, b *operation) int { return cmp.Compare(a.number, b.number) })
+		open := c.openOperations()
 		restarted, err := c.observeOpen(open)
 		if err != nil {
 			return c.keep(err)
@@ -328,25 +319,12 @@ func (c *Checker) Close(ctx context.Context) error {
 		if err := c.Flush(ctx); err != nil {
 			return err
 		}
-		if c.pairing != before { // the initial state was inferred, and operations are open again
-			continue
-		}
-		replaced, err := c.replaceDoubtfulStart(ctx)
-		if err != nil {
-			return err
-		}
-		if !replaced {
+		if c.pairing == before { // otherwise the check has begun again, and operations are open again
 			break
 		}
 	}
 	if err := c.decideExcused(ctx); err != nil {
 		return err
 	}
-	if len(c.status.Violations) == 0 {
-		c.compare(ctx, engine.Valid)
-	} else {
-		c.compare(ctx, engine.Invalid)
-	}
-	c.askAtOnce(ctx)
 	return c.keep(c.account.Complete())
 }

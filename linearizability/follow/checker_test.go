@@ -16,7 +16,6 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/generate"
 	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -104,9 +103,7 @@ func TestAgainstBruteForce(t *testing.T) {
 				h, err := generate.Small(rng, name)
 				require.NoError(t, err)
 				options := Options{Batch: 1 + rng.IntN(5), Infer: -1, Recent: 3 + rng.IntN(10)}
-				if name == "mutex" {
-					options.Readings = "results=ignored" // its random results look like fencing tokens
-				}
+				options.Readings = "results=ignored,replies=literal" // as brute force reads the random results
 				c := newChecker(t, m, options)
 				for _, e := range eventsOf(h, rng) {
 					require.NoError(t, c.Add(t.Context(), e))
@@ -124,7 +121,7 @@ func TestAgainstBruteForce(t *testing.T) {
 					want = engine.Undecided
 				}
 				failed := failedcalls.AllOfOneKind(h)
-				if failed && want != engine.Undecided && account.IsVacuous(s.Why) { // it found no violation, but all reads or writes failed
+				if failed && want != engine.Undecided && s.Vacuous() { // it found no violation, but all reads or writes failed
 					s.Outcome = engine.Valid
 				}
 				require.Equal(t, want, s.Outcome, "seed %d: %v", seed, h.Operations)

@@ -10,25 +10,17 @@
 // Memory holds the open operations, the waiting events and, for each key, the
 // search state and the latest operations. It grows with the number of keys and
 // of operations with an unknown outcome, but not with the other operations.
-// An ambiguous history needs this memory for each of at most 16 readings.
 //
 // A valid verdict has no certificate. A violation comes with the latest
 // operations only, and these prove it only if they are all operations on the
 // key.
 //
-// If another initial state may remove a violation, the checker leaves the decision
-// to linearizability.Check, with the events that it has kept. The key is not checked
-// further, so a longer history is then undecided.
+// A Checker asks the same questions as linearizability.Check. It keeps the first
+// [Options.Infer] events. If another initial state may remove a violation, it leaves
+// the decision to Check, with those events. The key is not checked further, so a
+// longer history is then undecided.
 //
-// # Readings
-//
-// A Checker keeps the first [Options.Infer] events, and within those compares
-// readings only at a violation and at the end. After that it forks the check
-// when a question arises, and runs the readings side by side, each with its own
-// time. It does not wait for the others once the default reading has a
-// violation.
-//
-// A late result can change the meaning of earlier operations, and the outcome
-// is then undecided. Examples are a first 1 after updates that returned 0, and
-// the first sign that updates return previous values or sums.
+// With the readings results and replies, a late result can change the meaning of
+// earlier ones, and the outcome is then undecided. An example is the first "OK" of a
+// conditional put, which shows that nil stood for a refusal.
 package follow

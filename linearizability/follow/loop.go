@@ -22,7 +22,8 @@ type Loop struct {
 }
 
 // Follow adds the events of r to c. At the end of r, it closes c. If c finds a
-// violation before, Follow returns and leaves c open, unless l.All is set. The
+// violation before, or needs an answer to go on, Follow returns and leaves c open,
+// unless l.All is set. The
 // result is in c.Status. The error is one of r, a flaw of the history
 // (*history.Error), or the cause for which ctx ended; even then, c.Status says
 // what is known so far.
@@ -53,7 +54,7 @@ func (l *Loop) run(ctx context.Context, c *Checker, r format.EventReader) error 
 	events := readAhead(r, stop)
 	ticker := time.NewTicker(l.Every)
 	defer ticker.Stop()
-	for l.All || len(c.status.Violations) == 0 {
+	for l.All || !c.isOver() {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
@@ -71,10 +72,21 @@ func (l *Loop) run(ctx context.Context, c *Checker, r format.EventReader) error 
 			if err := c.Flush(ctx); err != nil {
 				return err
 			}
-			l.Report(c.Status())
+			s := c.Status()
+			l.Report(s)
+			// The first events have raised all the usual questions, and no verdict can follow.
+			if s.Questions != nil && !c.keeps {
+				return nil
+			}
 		}
 	}
 	return nil
+}
+
+// isOver reports whether c has a violation. While a question is open, it does not count,
+// and further events may raise more questions, which the user should get at once.
+func (c *Checker) isOver() bool {
+	return len(c.status.Violations) > 0 && (!c.keeps || c.account.Questions() == nil)
 }
 
 // read is what a call of EventReader.Read returned.

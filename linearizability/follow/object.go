@@ -74,9 +74,6 @@ func (o *object) judge(ctx context.Context, c *Checker, n int) (*frontier.Death,
 			break
 		}
 		o.note(m, c.options.Recent)
-		if c.review != nil && !m.isReturn {
-			c.review.Add(&m.op.Operation)
-		}
 	}
 	if o.lostAt == 0 && !o.stream.Exact() {
 		o.lostAt = moments[0].position() + 1

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/model"
 )
 
 // Options adjust a Checker. The zero Options are good defaults.
@@ -29,22 +28,15 @@ type Options struct {
 	// are checked only by Flush and Close. More take less time for each event
 	// and find violations later. 0 means 256.
 	Batch int
-	// Infer is the number of events, from the beginning, from which the initial
-	// state may be inferred. This is done if the model supports it and there is
-	// a violation in these events; linearizability.Check obeys the same rule for the
-	// whole history. The events are kept until there are more. 0 means 10,000;
-	// a negative number means that nothing is inferred.
-	//
-	// Other readings of the history are checked to its end. A reading is undecided
-	// if a result after these events changes what it makes of earlier operations.
+	// Infer is the number of events, from the beginning, that are kept until there
+	// are more. If they have a violation, linearizability.Check decides whether
+	// another initial state explains it. 0 means 10,000. With a negative number,
+	// the objects start as the model says, and no question is asked about that.
 	Infer int
-	// Presumed, if not nil, is the same model with the initial value that is usual for
-	// the source of the history. The check begins with it. If only another value,
-	// except nil, explains the first events, the outcome is undecided.
-	Presumed model.Model
-	// StartsEmpty is like history.History.StartsEmpty.
+	// StartsEmpty and Missing are as in history.History.
 	StartsEmpty bool
-	// Readings settles how ambiguous operations are read.
+	Missing     history.Value
+	// Readings has the user's answers to the questions that the history raises.
 	Readings history.Readings
 }
 

@@ -2,174 +2,218 @@ package follow
 
 import (
 	"context"
-	"fmt"
+	"slices"
 
+	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/explain"
+	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/account"
-	"github.com/tenet-go/tenet/linearizability/internal/initial"
+	"github.com/tenet-go/tenet/linearizability/internal/prologue"
+	"github.com/tenet-go/tenet/linearizability/model"
 )
 
-// start is how far a Checker has come with the rule of account.Start.
+// Whether a violation rests on the initial state is for linearizability.Check to decide.
+// This file passes it the operations that the Checker still has.
+
+// start is what a Checker knows about the initial state.
 type start struct {
 	// tried has a description of each initial state that the check has begun with.
 	// More events cannot rescue one that has failed.
 	tried map[string]bool
-	// latest is the last result of suggest.
-	latest *suggestions
-	// review watches the checked operations, if initial values were inferred.
-	review *initial.Review
-	// assumed has the initial values with which the check has begun again, or is nil.
-	assumed *account.Reading
+	// triedAt is the number of kept events when no further state was found.
+	triedAt int
 	// excused has the doubts that another initial state may remove.
 	excused []*Violation
-	// released is what the kept events showed, once they are released.
-	released *account.Start
+	// startQuestions is what Check has asked about them.
+	startQuestions []history.Question
 }
 
-// restartAsUsual begins from the first event, before anything is inferred.
-func (c *Checker) restartAsUsual() {
-	m, why := c.account.Model(c.answers), ""
-	if presumed := c.options.Presumed; presumed != nil {
-		m, why = presumed, fmt.Sprintf("keys start as %s, as is usual for such a history", presumed.Init())
-	}
-	c.tried = map[string]bool{why: true}
-	c.latest = nil
-	c.restart(m, why)
+// reread begins from the first event, and from the model's own initial state.
+func (c *Checker) reread() {
+	c.tried = map[string]bool{"": true}
+	c.triedAt = 0
+	c.restart(c.account.Model(), "")
 }
 
-// try begins again with the model of r, unless that has failed before.
-func (c *Checker) try(r account.Reading, description string) bool {
-	if c.tried[description] {
+// tryAnotherStart begins again with another initial state that the user or the format
+// allows, if the kept events suggest one. The stream can then go on for any length.
+func (c *Checker) tryAnotherStart() bool {
+	if !c.keeps || c.triedAt == len(c.begin) { // many keys may fail at once
 		return false
 	}
-	c.tried[description] = true
-	c.restart(r.Model, r.InitWhy)
-	c.assumed = &r
-	return true
-}
-
-// suggestions are the initial states that the kept events suggest.
-type suggestions struct {
-	events   int // the number of kept events
-	inferred account.Reading
-	// The other fields are zero unless the model has initial values.
-	rule     *account.Start
-	defaults []account.Reading
-}
-
-// suggest returns the suggestions of the kept events, or nil if nothing may be inferred.
-func (c *Checker) suggest() *suggestions {
-	if !c.mayInfer || !c.keeps {
-		return nil
+	r := c.account.Read(c.kept())
+	allowed := []account.Reading{r}
+	if c.account.WasInUse() {
+		allowed = append(allowed, r.Inferred())
 	}
-	if c.latest != nil && c.latest.events == len(c.begin) { // many keys may fail at once
-		return c.latest
+	if c.account.AllowsSomeBlank() {
+		for _, blank := range c.account.Blanks(r, false) {
+			if c.account.AllowsBlank(blank.Value) {
+				allowed = append(allowed, blank.Reading)
+			}
+		}
 	}
-	s := &suggestions{events: len(c.begin), inferred: c.account.Read(c.kept(), c.answers)}
-	if s.rule = c.account.Start(s.inferred, false); s.rule != nil {
-		s.defaults = s.rule.Defaults()
-	}
-	c.latest = s
-	return s
-}
-
-// infer begins again with another initial state if the events so far suggest one.
-func (c *Checker) infer() bool {
-	s := c.suggest()
-	if s == nil {
-		return false
-	}
-	if s.rule == nil { // the model infers its state in its own way, once
-		c.mayInfer = false
-		return c.try(s.inferred, s.inferred.InitWhy)
-	}
-	if c.try(s.inferred, s.inferred.InitWhy) {
-		c.review = s.rule.Review()
-		return true
-	}
-	for _, r := range s.defaults {
-		if c.try(r, r.InitWhy) {
+	for _, r := range allowed {
+		if !c.tried[r.InitWhy] {
+			c.tried[r.InitWhy] = true
+			c.restart(r.Model, r.InitWhy)
 			return true
 		}
 	}
+	c.triedAt = len(c.begin)
 	return false
 }
 
-// replaceDoubtfulStart begins again with a default that explains the whole history, if
-// the review objects to the inferred values. A check without a stream does the same.
-func (c *Checker) replaceDoubtfulStart(ctx context.Context) (replaced bool, _ error) {
-	if c.review == nil || len(c.status.Violations) > 0 || c.review.Objection() == "" {
-		return false, nil
+// release drops the first events. If ctx ends, it keeps them for another attempt.
+func (c *Checker) release(ctx context.Context) {
+	// The check can begin again only while it has them.
+	if c.mayStartOtherwise() && c.Flush(ctx) != nil {
+		return
 	}
-	s := c.suggest()
-	if s == nil {
-		return false, nil
+	c.keeps = false
+	c.begin, c.toBeJudged = nil, nil
+}
+
+// mayStartOtherwise reports whether another initial state could remove a violation.
+func (c *Checker) mayStartOtherwise() bool {
+	return c.options.Infer > 0 && (c.account.IsStartUnstated() || c.account.WasInUse() || c.account.AllowsSomeBlank())
+}
+
+// confirm returns the violation that an object has by the rule of Check, or nil.
+// v is its violation from the state that the check began with.
+func (c *Checker) confirm(ctx context.Context, o *object, v *Violation) *Violation {
+	if !c.mayStartOtherwise() || c.account.Questions() != nil {
+		return v
 	}
-	for _, r := range s.defaults {
-		// A default that does not fit must leave the doubt, and not turn it into a violation.
-		fits := c.isValidFrom(ctx, r)
-		if fits && c.try(r, r.InitWhy) {
-			return true, nil
+	h := c.withOptions(new(*v.Recent))
+	switch {
+	case c.keeps:
+		h = ofKey(c.kept(), o.key)
+		if !c.hasPrologue(c.account.Read(h).History.Operations) {
+			return v
 		}
-		// An interrupted trial says nothing about the default.
-		if err := ctx.Err(); err != nil {
-			return false, err
+	case v.Complete:
+	case o.settled < v.Operation.Call, !c.hasPrologue([]history.Operation{v.Operation}):
+		return v
+	}
+	verdict, err := linearizability.Check(ctx, c.given, h, linearizability.Options{Memory: -1, Workers: 1})
+	if err != nil {
+		return nil
+	}
+	if verdict.Outcome != engine.Invalid {
+		c.startQuestions = verdict.Questions
+		return nil
+	}
+	c.noteConvention()
+	if verdict.InitWhy == "" || verdict.Explanation == nil {
+		return v
+	}
+	// Another initial state may explain v, but not a later result.
+	if later := violationOf(verdict); later.Operation.Return > v.Operation.Return {
+		return later
+	}
+	return v
+}
+
+// noteConvention lists that a violation rests on the format's convention, if it may.
+func (c *Checker) noteConvention() {
+	if c.account.IsStartUnstated() && !c.account.MayBeInUse() {
+		c.account.AssumeNew()
+	}
+}
+
+func (c *Checker) hasPrologue(ops []history.Operation) bool {
+	all, _ := prologue.Of(c.model, ops, prologue.Rules{})
+	return len(all) > 0
+}
+
+// excuse lists a violation that another initial state may remove as a doubt.
+func (c *Checker) excuse(v *Violation) {
+	v.Sentence = of(v.Key) + "a result may show an initial state, too late to infer it in a stream: " +
+		"check the history without --follow, or state how it starts with --init or --reading initial=default"
+	c.status.Doubts = append(c.status.Doubts, v)
+	c.excused = append(c.excused, v)
+}
+
+// decideExcused replaces those doubts with the verdict on the whole history, if it has
+// ended and all its events are kept.
+func (c *Checker) decideExcused(ctx context.Context) error {
+	if len(c.excused) == 0 || len(c.status.Violations) > 0 || !c.keeps {
+		return nil
+	}
+	verdict, err := linearizability.Check(ctx, c.given, c.kept(), linearizability.Options{Memory: -1})
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	if err != nil {
+		return c.keep(err)
+	}
+	c.startQuestions = verdict.Questions
+	if verdict.Outcome == engine.Undecided && !verdict.Vacuous() {
+		c.excused[0].Sentence = verdict.Why
+		return nil
+	}
+	c.status.Doubts = slices.DeleteFunc(c.status.Doubts, func(v *Violation) bool { return slices.Contains(c.excused, v) })
+	c.status.Model, c.status.InitWhy = verdict.Model, verdict.InitWhy
+	c.excused = nil
+	if verdict.Outcome == engine.Invalid {
+		c.noteConvention()
+		c.status.Violations = append(c.status.Violations, violationOf(verdict))
+	}
+	return nil
+}
+
+// kept returns the history of the kept events.
+func (c *Checker) kept() *history.History {
+	b := history.Builder{Name: c.options.Name}
+	for _, e := range c.begin {
+		if b.Add(e) != nil {
+			break // c.pairing reports the flaw
 		}
 	}
-	return false, nil
+	return c.withOptions(b.History())
 }
 
-// isValidFrom reports whether the kept events are valid with the initial values of r.
-func (c *Checker) isValidFrom(ctx context.Context, r account.Reading) bool {
-	trial := c.fromStart(c.answers)
-	trial.mayInfer = false
-	trial.restart(r.Model, r.InitWhy)
-	err := trial.Close(ctx)
-	return err == nil && trial.Status().Outcome == engine.Valid
+// withOptions gives h what the user and the format have stated.
+func (c *Checker) withOptions(h *history.History) *history.History {
+	h.Readings = c.options.Readings
+	h.StartsEmpty = c.options.StartsEmpty
+	h.Missing = c.options.Missing
+	return h
 }
 
-// rule returns what the first events show about initial values, or nil.
-func (c *Checker) rule() *account.Start {
-	if s := c.suggest(); s != nil {
-		return s.rule
+func ofKey(h *history.History, key history.Value) *history.History {
+	h.Operations = slices.DeleteFunc(h.Operations, func(op history.Operation) bool { return op.Key != key })
+	return h
+}
+
+// violationOf returns the violation of a verdict.
+func violationOf(verdict *linearizability.Verdict) *Violation {
+	part := verdict.Failed
+	v := &Violation{Key: part.Key, Sentence: of(part.Key) + "no order of the operations explains their results"}
+	v.Recent = explain.SubHistory(verdict.History, part.Index, history.Never)
+	if e := verdict.Explanation; e != nil {
+		v.Operation = verdict.History.Operations[e.Earliest]
+		v.States = e.StatesBefore
+		v.Sentence = of(part.Key) + e.Sentence
+		v.Recent = explain.SubHistory(verdict.History, e.Part.Ops, e.Part.Cut)
 	}
-	return c.released
+	return v
 }
 
-// settleStart checks the kept events while the check can still begin again. It
-// returns false if it was interrupted.
-func (c *Checker) settleStart(ctx context.Context) bool {
-	if !c.account.InfersValues() {
+// settles reports whether a successful action shows or replaces all that is left of the
+// initial state, so that no later operation depends on it.
+func settles(m model.Model, a model.Action) bool {
+	switch a.Op {
+	case model.Write, model.CAS, model.ReadAll, model.RemoveEmpty:
 		return true
+	case model.Read: // a peek shows only one element
+		return m.Shape() != model.Stack && m.Shape() != model.PriorityQueue && m.Shape() != model.MaxPriorityQueue
+	case model.Remove: // old elements would have left before this one
+		return m.Shape() == model.Queue
+	case model.Other: // a counter's addition with a result
+		return m.Name() == "counter" && !a.B.IsNil()
 	}
-	if c.Flush(ctx) != nil {
-		return false
-	}
-	if s := c.suggest(); s != nil {
-		c.released = s.rule
-	}
-	return true
-}
-
-// startDoubt returns why a history without a violation is undecided, or "".
-func (c *Checker) startDoubt() string {
-	if c.assumed == nil {
-		return ""
-	}
-	if c.review != nil {
-		if why := c.account.DoubtOf(c.review); why != "" {
-			return why
-		}
-	}
-	// The events since the check began again may support the value, or no longer do.
-	if rule := c.rule(); rule != nil {
-		if why := rule.DoubtOfDefault(*c.assumed); why != "" {
-			return why
-		}
-	}
-	answer, _ := c.options.Readings.Answer("initial")
-	if presumed := c.options.Presumed; presumed != nil && answer == "" && c.status.InitWhy != "" {
-		return fmt.Sprintf("the history is valid only if keys do not start as %s: pass --init, or --reading initial=inferred", presumed.Init())
-	}
-	return ""
+	return false
 }

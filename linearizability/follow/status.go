@@ -15,12 +15,13 @@ type Status struct {
 	// missing.
 	Outcome engine.Outcome
 	Why     string
-	// Model is the model that is checked, with its initial state. InitWhy says
-	// in a sentence why the initial state is not the default, if another one
-	// was inferred from the history.
+	// Questions are what the user has to answer, if that is why it is Undecided.
+	Questions []history.Question
+	// Model is the model that is checked, with its initial state. InitWhy
+	// describes that state if it is not the one of the caller's model.
 	Model   model.Model
 	InitWhy string
-	// Assumptions lists what the reader and the model dropped or guessed. The
+	// Assumptions lists what the reader and the model dropped, and the stated answers. The
 	// outcome holds under these assumptions.
 	Assumptions []history.Assumption
 	// Events counts the events of clients so far, and Ignored the others.
@@ -55,7 +56,12 @@ type Status struct {
 	// configurations, so that the violation is likely, but not proven, or of
 	// objects whose initial state may explain it.
 	Doubts []*Violation
+
+	vacuous bool
 }
+
+// Vacuous is like linearizability.Verdict.Vacuous.
+func (s *Status) Vacuous() bool { return s.vacuous }
 
 // Status returns what is known so far. It takes time in proportion to the
 // number of objects.
@@ -82,14 +88,23 @@ func (c *Checker) Status() Status {
 		s.doubt("%d operations count as of unknown outcome because they completed too late, after more than %d events of their object, "+
 			"or were too many at once: violations may be missed", s.Late, c.options.Window)
 	}
-	if !c.anyKnown {
-		s.doubt("%s", c.account.NothingKnown())
+	if why := c.whyVacuous(); why != "" && s.Outcome == engine.Valid && len(s.Violations) == 0 {
+		s.doubt("%s", why)
+		s.vacuous = true
 	}
 	if len(s.Violations) > 0 {
 		s.Outcome, s.Why = engine.Invalid, ""
 	}
 	c.qualify(&s)
 	return s
+}
+
+// whyVacuous returns why the events so far show nothing about the system, or "".
+func (c *Checker) whyVacuous() string {
+	if !c.anyKnown {
+		return c.account.NothingKnown()
+	}
+	return c.account.Unobserved()
 }
 
 func (s *Status) doubt(format string, args ...any) {

@@ -14,15 +14,13 @@ import (
 // This file checks that operations, which may come from different programs,
 // agree in their times, keys and types.
 
-const endsEarly = "ends before it starts"
-
 func requireTimes(h *history.History) error {
 	for i := range h.Operations {
 		switch op := &h.Operations[i]; {
 		case h.Untimed || op.CallTime == history.NoTime || op.Status != history.Info && op.ReturnTime == history.NoTime:
 			return fail(h.Name, int(op.CallLine), fmt.Sprintf("%s has no start or no end time: expected both, to order operations by time", op.F))
 		case op.Status != history.Info && op.ReturnTime < op.CallTime:
-			return fail(h.Name, int(op.CallLine), fmt.Sprintf("%s %s: expected start and end times from one clock, in one unit", op.F, endsEarly))
+			return fail(h.Name, int(op.CallLine), fmt.Sprintf("%s ends before it starts: expected start and end times from one clock, in one unit", op.F))
 		}
 	}
 	return nil

@@ -1,11 +1,8 @@
 package format
 
 import (
-	"cmp"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/check/maintenance"
@@ -14,25 +11,23 @@ import (
 	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
 
-// audit inspects decoded events for what would silently change a verdict:
-// misnamed fields, and times that contradict the order of the file. It also
+// audit inspects decoded events for what would silently change a verdict: other
+// fields than Jepsen's, and times that contradict the order of the file. It also
 // numbers named clients, and collects notes about what was skipped.
 type audit struct {
-	name      string
-	order     Order
-	chosen    map[string]string // Options.Fields
-	fields    *opfield.Fields   // nil if the format has no named fields
-	log       *logDecoder       // nil unless the format is JepsenLog
-	clients   *clients
-	shared    bool       // clients belongs to the caller, who adds the legend
-	ambiguity *ambiguity // set with a refusal
+	name    string
+	order   Order
+	chosen  map[string]string // Options.Fields
+	fields  *opfield.Fields   // nil if the format has no named fields
+	log     *logDecoder       // nil unless the format is JepsenLog
+	clients *clients
+	shared  bool // clients belongs to the caller, who adds the legend
+	// isScript is true if Jepsen does not write the format. ignoresFields is true if the
+	// user has said that other fields do not matter.
+	isScript, ignoresFields bool
 
-	seen     opfield.Field // in any event
-	ignored  ignoredFields
-	misnamed misnamedFields
-	// readValue and readExtra record whether a successful read had a value field,
-	// and whether one had an unknown field that may be its result.
-	readValue, readExtra bool
+	seen   opfield.Field // in any event
+	extras extras
 
 	skipped   int // lines of a log
 	anonymous bool
@@ -62,9 +57,10 @@ type stepBack struct {
 	indexed     bool
 }
 
-func newAudit(name string, decoder eventDecoder, opts *Options) *audit {
+func newAudit(name string, format Format, decoder eventDecoder, opts *Options) *audit {
 	a := &audit{name: name, order: opts.Order, chosen: opts.Fields, clients: opts.clients, shared: opts.clients != nil}
-	a.ignored.chosen, a.ambiguity = opts.Fields, cmp.Or(opts.ambiguity, &ambiguity{})
+	a.isScript = !format.StartsEmpty()
+	a.ignoresFields = opts.Readings.Answer("fields") != ""
 	a.functions = map[string]bool{}
 	if !a.shared {
 		a.clients = &clients{}
@@ -96,6 +92,12 @@ func (a *audit) next(e *history.Event, err error) error {
 	if err != nil {
 		return err
 	}
+	if e.External && e.Client == "" { // a nemesis
+		return nil
+	}
+	if err := a.readExtras(e); err != nil {
+		return err
+	}
 	if a.isReport(e) {
 		e.External, e.HasProcess = true, false
 		return nil
@@ -111,13 +113,8 @@ func (a *audit) next(e *history.Event, err error) error {
 	if wrong := checkFunction(e.F); wrong != "" {
 		return fail(a.name, e.Line, wrong)
 	}
-	if err := a.checkFields(e); err != nil {
-		return err
-	}
-	if a.log != nil && !a.log.failure.IsNil() && e.Type != history.EventInvoke {
-		var s signals
-		s.addValue(a.ignored.add(history.Keyword("error")).signal(a.log.failure, e.Key), a.log.failure, e.Key)
-		s.setHint(e)
+	if a.log != nil && !a.log.failure.IsNil() && (e.Type == history.EventFail || e.Type == history.EventInfo) {
+		hintFromError(e, a.log.failure, false)
 	}
 	switch {
 	case a.order == OrderTime:
@@ -189,12 +186,9 @@ func (a *audit) checkJitter(spanKnown bool) error {
 	return nil
 }
 
-// errStepBack names two remedies, which Decide tries.
 func (a *audit) errStepBack(s stepBack) error {
-	byTime := choice{OrderTime, roleTime, a.misnamed.names[roleTime]}
-	*a.ambiguity = ambiguity{byTime, choice{order: OrderFile}}
 	return fail(a.name, s.line, fmt.Sprintf("the time goes back by %v from line %d: expected events in the order in which they happened; "+
-		"use %s if these are joined logs with one clock, or --order file to ignore the times", time.Duration(s.by), s.after, byTime))
+		"use --order time if these are joined logs with one clock, or --order file to ignore the times", time.Duration(s.by), s.after))
 }
 
 func (a *audit) atEnd() error {
@@ -203,16 +197,18 @@ func (a *audit) atEnd() error {
 			return fail(a.name, 0, fmt.Sprintf("--field %s=%s: no event has this field", r.name, name))
 		}
 	}
-	if a.readExtra && !a.readValue && a.chosen["value"] == "" {
-		return fail(a.name, 0, noResults(&a.ignored, "value"))
+	if a.extras.readExtra && !a.extras.readValue && a.chosen["value"] == "" && !a.ignoresFields {
+		return fail(a.name, 0, noResults(ignoredNote(a.extras.ignored), "value"))
 	}
 	return a.checkJitter(true)
 }
 
-func (a *audit) notes() string {
+func (a *audit) notes() Info {
 	var info Info
-	info.note(a.ignored.note())
-	a.misnamed.warn(&info)
+	info.note(ignoredNote(a.extras.ignored))
+	for _, note := range a.extras.adopted {
+		info.note(note)
+	}
 	if a.skipped > 0 {
 		info.note(fmt.Sprintf("skipped %s without an operation", display.Plural(a.skipped, "log line")))
 	}
@@ -222,17 +218,5 @@ func (a *audit) notes() string {
 	if a.anonymous {
 		info.note(anonymousNote)
 	}
-	if !a.shared {
-		info.note(a.clients.legend())
-	}
-	return info.Notes
-}
-
-const anonymousNote = "the input names no clients, so each operation counts as a process of its own"
-
-// note adds a note, unless it is empty or present.
-func (info *Info) note(text string) {
-	if text != "" && !slices.Contains(strings.Split(info.Notes, "\n"), text) {
-		info.Notes = strings.TrimPrefix(info.Notes+"\n"+text, "\n")
-	}
+	return info
 }

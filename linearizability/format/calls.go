@@ -11,67 +11,19 @@ import (
 	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/format/internal/json"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
+	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
-
-// record is one call as the input has it. A missing or empty cell is nil.
-type record struct {
-	cells [roleFinal + 1]history.Value
-	// more has the cells of the remaining roles, which few inputs have.
-	more *[noRole - roleFinal - 1]history.Value
-	// The positions count rows. returnLine is 0 for a call without a return.
-	line, returnLine         int
-	position, returnPosition int
-	// These come from the fields that have no role; see ignoredField.
-	signals                             signals
-	duration, result, object, scope, id history.Value
-
-	// stated is the outcome that the mapping states, or "". literal is true if it
-	// states that the result is a value.
-	stated  string
-	literal bool
-	// renamed has the name of the operation, if the mapping has replaced it.
-	renamed *history.Terms
-	// statedOK is true if the mapping calls a field a success, even a missing one.
-	statedOK bool
-	// ifRead is true if stated comes from an empty result, which only a read means anything by.
-	ifRead bool
-	// jepsen is true if the call ended with Jepsen's :info or :fail.
-	jepsen bool
-	// skips is true if the mapping skips the record, or its operation.
-	skips bool
-	// fields has all fields of the record. Only a survey keeps them.
-	fields []field
-}
-
-func (r *record) cell(at role) history.Value {
-	switch {
-	case at <= roleFinal:
-		return r.cells[at]
-	case r.more == nil:
-		return history.Nil
-	}
-	return r.more[at-roleFinal-1]
-}
-
-func (r *record) setCell(at role, v history.Value) {
-	if at <= roleFinal {
-		r.cells[at] = v
-		return
-	}
-	if r.more == nil {
-		r.more = new([noRole - roleFinal - 1]history.Value)
-	}
-	r.more[at-roleFinal-1] = v
-}
 
 // calls collects the records of the formats for which Format.hasRecords is true.
 type calls struct {
 	name    string
 	opts    *Options
 	info    Info
-	records []record
+	records records
+	// current is the record that is being read.
+	current record
 	// rows counts the records of the input. skipped and external count those that
 	// the mapping skips, and those of Jepsen's nemesis.
 	rows, skipped, external int
@@ -82,7 +34,6 @@ type calls struct {
 	unit      [noRole]int64      // of times, if their names have one
 	contested [noRole]bool       // two columns have a usual name of the role
 	conflict  string             // the error about the first such pair
-	ignored   ignoredFields
 	// outcomeFields have outcomes in the mapping; outcomesSeen has those that exist.
 	outcomeFields []string
 	outcomesSeen  map[string]bool
@@ -90,6 +41,7 @@ type calls struct {
 	// untyped is true for a table or log. numbers then parses its times.
 	untyped bool
 	numbers *table.Numbers
+	texts   scan.Cache
 	// hasOperationFields is true if the field that is filled shows the operation.
 	hasOperationFields bool
 	// hasListsOfRecords is true if a record is itself a long list of records.
@@ -102,29 +54,48 @@ type calls struct {
 	// hasEvents is true if calls and returns have records of their own. detected is
 	// true once that is known. The maps have the positions of calls in records.
 	hasEvents, detected    bool
-	pairsByID              bool // a return has found its call by an unused field
 	open                   map[pairKey]int
 	openByID, openByClient map[history.Value]int
 
 	saysOK          bool // the status of some call is a word for success
 	namesConditions bool // some operation is conditional by its name
-	listed          map[unusedCell]bool
-	filled          map[history.Value]uint16 // by operation: a bit for each role that is not always zero
+	// unlistedErrors is what the user has said about the errors that no list has.
+	unlistedErrors sense
+	senses         map[wordOfCall]sense
+	functions      map[history.Value]string // the name of each operation so far
+	listed         map[unusedCell]bool
+	filled         map[history.Value]uint16 // by operation: a bit for each role that is not always zero
 }
 
 func newCalls(format Format, name string, opts *Options) *calls {
 	return &calls{
-		name: name, opts: opts, info: Info{Format: format}, ignored: ignoredFields{chosen: opts.Fields},
-		listed: map[unusedCell]bool{}, outcomeFields: opts.Mapping.outcomeFields(), outcomesSeen: map[string]bool{},
-		ignoresTypes: opts.Mapping.setting("types") != "",
-		hasEvents:    opts.Mapping.gives(roleEvent) || opts.Fields["event"] != "" && opts.Fields["event"] != noMeaning,
+		name:           name,
+		opts:           opts,
+		info:           Info{Format: format},
+		outcomeFields:  opts.Mapping.outcomeFields(),
+		outcomesSeen:   map[string]bool{},
+		ignoresTypes:   opts.Mapping.setting("types") != "",
+		hasEvents:      opts.Mapping.gives(roleEvent) || opts.Fields["event"] != "" && opts.Fields["event"] != noMeaning,
+		unlistedErrors: map[string]sense{"unknown": erred, "ok": success}[opts.Readings.Answer("error-texts")],
+		senses:         map[wordOfCall]sense{},
+		functions:      map[history.Value]string{},
+		listed:         map[unusedCell]bool{},
 	}
+}
+
+// isChosen reports whether the user has given a role to a field, or to none.
+func (c *calls) isChosen(r role) bool {
+	return c.opts.Fields[roles[r].name] != "" || c.opts.Mapping.gives(r)
 }
 
 // readCalls reads records. If unsorted is true, the caller must call sortByTime.
 func readCalls(r io.Reader, format Format, name string, opts *Options) (h *history.History, info Info, unsorted bool, err error) {
 	c := newCalls(format, name, opts)
-	if err = c.read(r, format); err == nil {
+	err = c.read(r, format)
+	if err != nil && c.rows == 0 {
+		err = opts.Mapping.blameFormat(format, err)
+	}
+	if err == nil {
 		h, err = c.history()
 	}
 	if err == nil {
@@ -148,27 +119,19 @@ func (c *calls) read(r io.Reader, format Format) error {
 	return c.readObjects(json.NewDecoder(r, c.opts.limits()))
 }
 
-func (c *calls) add(r record) error {
-	if s := c.opts.survey; s != nil && s.hasEnough() {
-		return errSampled
+func (c *calls) add(r *record) error {
+	if c.opts.MaxOperations > 0 && c.records.count == c.opts.MaxOperations {
+		return tooMany(c.name, int(r.line), c.opts)
 	}
-	if c.opts.MaxOperations > 0 && len(c.records) == c.opts.MaxOperations {
-		return tooMany(c.name, r.line, c.opts)
-	}
-	if len(c.records) == cap(c.records) { // append would copy large records five times as often
-		c.records = slices.Grow(c.records, len(c.records))
-	}
-	c.records = append(c.records, r)
+	c.records.append(r)
 	return nil
 }
-
-const noFieldFor = "no field for "
 
 // requireColumns returns an error if a required or chosen column is missing.
 func (c *calls) requireColumns() error {
 	for r := range noRole {
 		name, others := roles[r].name, ""
-		if note := c.ignored.note(); note != "" {
+		if note := c.ignoredNote(); note != "" {
 			others = " (" + note + ")"
 		}
 		switch chosen := c.opts.Fields[name]; {
@@ -177,8 +140,11 @@ func (c *calls) requireColumns() error {
 			return fail(c.name, 0, fmt.Sprintf("--field %s=%s: the input has no such field%s", name, chosen, others))
 		case (r == roleStart || r == roleEnd) && (c.hasEvents || c.isTimeless()):
 		case r == roleEnd && c.usesDuration(), r == roleStart && c.usesDuration() && c.column[roleEnd] != "":
+		case r == roleStart && c.usesDuration():
+			return fail(c.name, 0, fmt.Sprintf("no field for a time%s: expected the start or the end of each call; "+
+				"choose --field start=NAME or --field end=NAME, according to when the time was taken", others))
 		case r == roleOp || r == roleStart || r == roleEnd:
-			return fail(c.name, 0, noFieldFor+fmt.Sprintf("%q%s: expected op, start and end for each call; choose one with --field %[1]s=NAME", name, others))
+			return fail(c.name, 0, fmt.Sprintf("no field for %q%s: expected op, start and end for each call; choose one with --field %[1]s=NAME", name, others))
 		}
 	}
 	return c.checkMapped()
@@ -208,40 +174,61 @@ func (c *calls) checkMapped() error {
 
 // prepare decides what depends on all records.
 func (c *calls) prepare() {
-	before := len(c.records)
-	c.records = slices.DeleteFunc(c.records, func(r record) bool { return r.skips })
-	c.skipped += before - len(c.records)
+	c.skipped += c.records.deleteSkipped()
 	if c.untyped {
 		c.typeValues()
 	}
-	if c.usesDuration() && c.column[roleDuration] == "" {
-		c.ignored.remove(c.ignored.duration)
-	}
 	c.resultIsStatus()
-	for i := range c.records {
-		r := &c.records[i]
-		status, _ := statusOf(r.cells[roleStatus])
-		c.saysOK = c.saysOK || status == history.OK
-		if c.hasConditions() && namesCondition(strings.ToLower(textOf(r.cells[roleOp]))) {
-			c.namesConditions = true
-		}
-		if r.ifRead && !isReader(r.cells[roleOp]) {
-			r.stated = ""
+	for _, status := range c.records.filled(roleStatus) {
+		if senseOfStatus(*status, history.Nil) == success {
+			c.saysOK = true
+			break
 		}
 	}
+	if c.hasConditions() && !c.namesConditions {
+		c.namesConditions = c.hasOperation(namesCondition)
+	}
+}
+
+// hasOperation reports whether the operation of some record, in lower case, matches.
+func (c *calls) hasOperation(matches func(f string) bool) bool {
+	tried := map[history.Value]bool{}
+	for _, op := range c.records.filled(roleOp) {
+		if tried[*op] {
+			continue
+		}
+		if matches(strings.ToLower(textOf(*op))) {
+			return true
+		}
+		tried[*op] = true
+	}
+	return false
 }
 
 // setOperation makes an operation of a record.
 func (c *calls) setOperation(h *history.History, op *history.Operation, r *record, clocks [2]*opfield.Clock) (wrong string) {
-	if wrong := cmp.Or(c.setOp(op, r), c.setTimes(op, r, clocks), c.setStatus(op, r), c.setValues(op, r)); wrong != "" {
+	if r.ifRead && !isReader(r.cells[roleOp]) {
+		r.stated = unstated
+	}
+	// A survey needs every step, also after one that fails.
+	wrongOp := c.setOp(op, r)
+	wrongTime := c.setTimes(op, r, clocks)
+	telling, wrongStatus := c.setStatus(op, r)
+	wrongValue := c.setValues(op, r)
+	if wrong := cmp.Or(wrongOp, wrongTime, wrongStatus, wrongValue, c.listUnusedCells(h, op, r)); wrong != "" {
 		return wrong
 	}
-	c.setExtras(h, op, r)
-	c.account(h, op, r)
-	if r.stated != "" {
+	c.setHint(op, r, telling)
+	if r.stated != unstated {
 		applyStated(op, r.stated)
 	}
+	if op.Status == history.Info {
+		op.Output = history.Nil
+	}
 	c.setVersion(op, r)
+	if op.Status == history.OK && op.Output == op.Input && op.Output == r.cells[roleOutput] && mayBeMoreThanEcho(op) {
+		op.Hint = history.HintResult
+	}
 	op.Terms = c.termsOf(r, op.F)
 	if separator := c.opts.Mapping.separator(); separator != "" {
 		splitCollection(op, separator)
@@ -252,35 +239,50 @@ func (c *calls) setOperation(h *history.History, op *history.Operation, r *recor
 	return ""
 }
 
+// mayBeMoreThanEcho reports whether a result that equals the argument may also be the
+// value of a counter, or say whether the call took effect.
+func mayBeMoreThanEcho(op *history.Operation) bool {
+	n, isInt := op.Output.Int()
+	return isInt && (isAddition(op.F) || n == 0 || n == 1)
+}
+
 func (c *calls) history() (*history.History, error) {
 	if err := c.requireColumns(); err != nil {
 		return nil, err
 	}
 	c.prepare()
+	if err := c.requireRoles(); err != nil {
+		return nil, err
+	}
 	clocks := c.clocks()
-	h := &history.History{Name: c.name, Operations: make([]history.Operation, len(c.records)), OneValue: c.oneValue(), Ignored: c.external}
+	h := &history.History{Name: c.name, Operations: make([]history.Operation, c.records.count), OneValue: c.oneValue(), Ignored: c.external}
+	var r record
 	reads, results := 0, 0
-	for i := range c.records {
-		op, r := &h.Operations[i], &c.records[i]
-		if wrong := c.setOperation(h, op, r, clocks); wrong != "" {
-			return nil, fail(c.name, r.line, wrong)
+	for i := range h.Operations {
+		op := &h.Operations[i]
+		c.records.load(i, &r)
+		if wrong := c.setOperation(h, op, &r, clocks); wrong != "" {
+			return nil, fail(c.name, int(r.line), wrong)
 		}
-		if op.Status != history.Info && r.stated == "" && isReader(r.cells[roleOp]) {
-			if reads++; !op.Output.IsNil() {
+		if results == 0 && r.stated == unstated && isSuccessfulRead(op) {
+			reads++
+			if !op.Output.IsNil() {
 				results++
 			}
 		}
 	}
-	c.doubtTexts(h.Operations)
-	if reads > 0 && results == 0 && c.column[roleOutput] == "" && c.opts.Fields["output"] == "" && c.mayHaveResults(h.Operations) {
-		return nil, fail(c.name, 0, noResults(&c.ignored, "output"))
+	if reads > 0 && results == 0 && c.mayHaveResults() {
+		return nil, fail(c.name, 0, noResults(c.ignoredNote(), "output"))
+	}
+	if err := c.requirePlainResults(h.Operations); err != nil {
+		return nil, err
 	}
 	c.opts.clock = clocks[0].Kind()
 	c.opts.timeScale = clocks[0].Scale()
 	if c.usesDuration() {
 		c.opts.resolution = max(c.opts.resolution, c.resolution(clocks[0]))
 	}
-	c.info.note(c.ignored.note())
+	c.info.note(c.ignoredNote())
 	if c.info.Anonymous = c.column[roleClient] == "" && c.opts.file == ""; c.info.Anonymous {
 		c.info.note(anonymousNote)
 	}
@@ -290,23 +292,12 @@ func (c *calls) history() (*history.History, error) {
 	return h, nil
 }
 
-// mayHaveResults reports whether an unused field of the reads may hold their results.
-// It cannot if updates have it too, and its values are none that were written.
-func (c *calls) mayHaveResults(ops []history.Operation) bool {
-	written := map[string]bool{}
-	for i := range ops {
-		if op := &ops[i]; !op.Input.IsNil() {
-			written[textOf(op.Input)] = true
-		}
+// mayHaveResults reports whether no field has the role of the results, and an unused one could.
+func (c *calls) mayHaveResults() bool {
+	if c.isSettled(roleOutput) || c.opts.Readings.Answer("fields") != "" {
+		return false
 	}
-	anyFits := combines(ops) || len(written) == 0
-	return slices.ContainsFunc(c.columns, func(col *column) bool {
-		if len(col.ofReads) == 0 || isMetadata(col.leaf) || c.pairsByID && c.ignored.fields[col.label].isID {
-			return false
-		}
-		isResult := func(text string) bool { return written[text] || strings.ContainsAny(text, "{[") }
-		return !col.inUpdates || anyFits || slices.ContainsFunc(col.ofReads, isResult)
-	})
+	return slices.ContainsFunc(c.columns, func(col *column) bool { return c.isUnused(col) && !c.describesRecord(col) })
 }
 
 // oneValue reports whether the table lacks a column for arguments or one for
@@ -314,37 +305,6 @@ func (c *calls) mayHaveResults(ops []history.Operation) bool {
 func (c *calls) oneValue() bool {
 	has := func(r role) bool { return c.column[r] != "" }
 	return !c.hasEvents && (!has(roleOutput) || !has(roleInput) && (has(roleValue) || !has(roleNew)))
-}
-
-// noResults is the message for an input whose reads seem to have their results
-// in an unknown field.
-func noResults(ignored *ignoredFields, role string) string {
-	return fmt.Sprintf("no read has a result (%s): expected one; choose its field with --field %s=NAME, or confirm with --field %[2]s=%s",
-		ignored.note(), role, map[string]string{"output": "-", "value": "value"}[role])
-}
-
-// resultIsStatus treats a column such as "result" as the status if it holds
-// only words such as ok and timeout, and another column has the values.
-func (c *calls) resultIsStatus() {
-	if c.column[roleOutput] == "" || c.column[roleValue] == "" || c.column[roleStatus] != "" || c.opts.Fields["output"] != "" || c.opts.Mapping.gives(roleOutput) {
-		return
-	}
-	for i := range c.records {
-		word, _ := c.records[i].cells[roleOutput].Text()
-		if _, known := statuses[canonical(word)]; !known && c.records[i].returnLine > 0 {
-			return
-		}
-	}
-	for i := range c.records {
-		cells := &c.records[i].cells
-		cells[roleStatus], cells[roleOutput] = cells[roleOutput], history.Nil
-	}
-	for _, col := range c.columns { // for a draft
-		if col.role == roleOutput {
-			col.role = roleStatus
-		}
-	}
-	c.info.note(fmt.Sprintf("read %q as the status of each call", c.column[roleOutput]))
 }
 
 // clocks returns the clocks of the start and the end. They are the same unless
@@ -356,9 +316,9 @@ func (c *calls) clocks() [2]*opfield.Clock {
 		return [2]*opfield.Clock{{Layout: c.opts.TimeFormat, Unit: start}, {Layout: c.opts.TimeFormat, Unit: end}}
 	}
 	clock := &opfield.Clock{Layout: c.opts.TimeFormat, Unit: start}
-	for i := 0; i < len(c.records) && clock.Unit == 0; i++ {
-		clock.Expect(c.records[i].cells[roleStart]) // 10 is in the unit of a later 10.5
-		clock.Expect(c.records[i].cells[roleEnd])
+	for i := 0; i < c.records.count && clock.Unit == 0; i++ {
+		clock.Expect(c.records.cell(i, roleStart)) // 10 is in the unit of a later 10.5
+		clock.Expect(c.records.cell(i, roleEnd))
 	}
 	return [2]*opfield.Clock{clock, clock}
 }

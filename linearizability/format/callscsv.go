@@ -2,11 +2,13 @@ package format
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"iter"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +17,6 @@ import (
 	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/format/internal/json"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
-	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
@@ -44,7 +45,7 @@ func (c *calls) tableError(err error) error {
 	switch {
 	case errors.As(err, &flaw):
 		return fail(c.name, flaw.Line, flaw.Err.Error())
-	case err != nil && !errors.Is(err, errSampled):
+	case err != nil:
 		return readError(c.name, err)
 	}
 	return err
@@ -61,6 +62,7 @@ func (c *calls) readTable(r io.Reader) error {
 	if err != nil {
 		return err
 	}
+	t.ReuseCells = true
 	return c.readRows(t, t.All())
 }
 
@@ -80,7 +82,7 @@ func (c *calls) readRows(t *table.Reader, rows iter.Seq2[table.Row, error]) erro
 		if err != nil {
 			return err
 		}
-		if c.opts.Mapping.setting(headerSetting) == "" && c.isCutShort(columns, row) {
+		if len(row.Cells) < len(columns) && c.opts.Mapping.setting(headerSetting) == "" && c.isCutShort(columns, row) {
 			return table.Errorf(row.Line, "%d columns, expected %d", len(row.Cells), len(columns))
 		}
 		fields = fields[:0]
@@ -107,7 +109,7 @@ func (c *calls) isCutShort(columns []*column, row table.Row) bool {
 		return false
 	}
 	for at, col := range columns[:n] {
-		isEnd := col.role == roleEnd || col.role == roleDuration || c.usesDuration() && col.label == c.ignored.duration
+		isEnd := col.role == roleEnd || col.role == roleDuration
 		if isEnd && !isNull(row.Cells[at]) {
 			return true
 		}
@@ -133,8 +135,8 @@ func (c *calls) tableColumns(t *table.Reader) ([]*column, error) {
 	hasOp := c.opts.Mapping.gives(roleOp) || slices.ContainsFunc(columns, func(col *column) bool { return col.role == roleOp })
 	for at, col := range columns {
 		name := t.Header[at]
-		if col.role == noRole && col.meaning == "" && len(t.Sample) > 0 {
-			col.role = typeRole(name, hasOp, history.String(t.Sample[0].Cell(at)), c.opts.Fields)
+		if col.isType && col.role == noRole && col.meaning == "" && len(t.Sample) > 0 {
+			col.role = typeRole(hasOp, history.String(t.Sample[0].Cell(at)), c.opts.Fields)
 		}
 		usual, _ := roleOf(name, c.opts.Fields)
 		wrong := ""
@@ -144,8 +146,6 @@ func (c *calls) tableColumns(t *table.Reader) ([]*column, error) {
 		case col.meaning != "":
 		case usual != noRole && name != col.name:
 			wrong = fmt.Sprintf("two columns are named %q: expected one; choose by number with --field %s=N", name, roles[usual].name)
-		case name != "" || slices.ContainsFunc(t.Sample, func(row table.Row) bool { return row.Cell(at) != "" }):
-			c.ignored.add(col.label)
 		}
 		if wrong != "" && c.opts.survey == nil {
 			return nil, fail(c.name, 0, wrong)
@@ -195,27 +195,66 @@ func keyCell(text string) history.Value {
 	return history.String(text)
 }
 
-// valueCell returns an integer, a boolean, a collection in JSON or EDN, or else
-// a string. Data frames write the integer 1 as 1.0 if its column has gaps.
+// valueCell returns an integer, a boolean, a collection, or else a string.
 func valueCell(text string) history.Value {
-	if n, ok := opfield.Decimal(strings.TrimSuffix(text, ".0")); ok {
-		return history.Int(n)
-	}
-	if lower := strings.ToLower(text); lower == "true" || lower == "false" {
-		return history.Bool(lower == "true")
-	}
-	if text[0] == '[' || text[0] == '{' || strings.HasPrefix(text, "#{") {
-		d := json.NewDecoder(strings.NewReader(text), scan.Limits{})
-		if v, err := d.Decode(); err == nil {
-			if _, err := d.Decode(); errors.Is(err, io.EOF) {
-				return v
-			}
-		}
-		if v, err := edn.Decode([]byte(text)); err == nil {
-			return withoutSymbols(v)
-		}
+	if v, isTyped := parseCell(text); isTyped {
+		return v
 	}
 	return history.String(text)
+}
+
+// typedCell is valueCell for a cell that may be a string already.
+func typedCell(cell history.Value) history.Value {
+	if text, isText := cell.Text(); isText {
+		if v, isTyped := parseCell(text); isTyped {
+			return v
+		}
+	}
+	return cell
+}
+
+// parseCell reports whether a text is an integer, a boolean, or a collection in JSON, EDN
+// or Python. Data frames write the integer 1 as 1.0 if its column has gaps.
+func parseCell(text string) (_ history.Value, isTyped bool) {
+	if n, isInt := opfield.Decimal(strings.TrimSuffix(text, ".0")); isInt {
+		return history.Int(n), true
+	}
+	if isTrue := strings.EqualFold(text, "true"); isTrue || strings.EqualFold(text, "false") {
+		return history.Bool(isTrue), true
+	}
+	if !strings.HasPrefix(text, "[") && !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "#{") {
+		return history.Nil, false
+	}
+	if v, err := json.Decode(text); err == nil {
+		return v, true
+	}
+	if v, err := json.Decode(pythonAsJSON(text)); err == nil {
+		return v, true
+	}
+	if v, err := edn.Decode([]byte(text)); err == nil {
+		return withoutSymbols(v), true
+	}
+	return history.Nil, false
+}
+
+// pythonToken matches the parts of Python's repr that JSON spells otherwise, and strings
+// in double quotes, which must stay as they are.
+var pythonToken = regexp.MustCompile(`"[^"\\]*"|'[^'\\]*'|\b(?:None|True|False)\b|[()]`)
+
+var pythonWords = map[string]string{"None": "null", "True": "true", "False": "false", "(": "[", ")": "]"}
+
+// pythonAsJSON translates a list, dict or set as Python prints it, such as ['a', None].
+func pythonAsJSON(text string) string {
+	hasColon := strings.Contains(pythonToken.ReplaceAllString(text, ""), ":")
+	if strings.HasPrefix(text, "{") && strings.HasSuffix(text, "}") && !hasColon && strings.Contains(text, "'") { // a set
+		text = "[" + text[1:len(text)-1] + "]"
+	}
+	return pythonToken.ReplaceAllStringFunc(text, func(token string) string {
+		if token[0] == '\'' {
+			return strconv.Quote(token[1 : len(token)-1])
+		}
+		return cmp.Or(pythonWords[token], token)
+	})
 }
 
 // withoutSymbols turns the bare words of a collection into text, which a bare word
@@ -244,47 +283,33 @@ func withoutSymbols(v history.Value) history.Value {
 	return v
 }
 
-// typeValues gives the values of a table their types. They remain text if the
+// typeValues gives the values of a table their types. They are all text if the
 // calls append to text, because a table cannot distinguish 12 from "12". For
 // several files, [OpenAll] decides this.
 func (c *calls) typeValues() {
-	appends, lists := false, false
-	for i := range c.records {
-		f, _ := c.records[i].cells[roleOp].Text()
-		appends = appends || isAppend(f)
-		for _, v := range c.records[i].cells[roleValue : roleNew+1] {
-			text, _ := v.Text()
-			lists = lists || strings.HasPrefix(text, "[") && valueCell(text).Kind() == history.KindList
-		}
-	}
-	if c.opts.text || c.opts.file == "" && appends && !lists {
-		for i := range c.records { // a compare-and-set still returns a boolean
-			cells := &c.records[i].cells
-			f, _ := cells[roleOp].Text()
-			if text, ok := cells[roleOutput].Text(); ok && isCAS(strings.ToLower(f)) {
-				cells[roleOutput] = typedText(text)
+	areText := c.opts.text || c.opts.file == "" && c.hasOperation(isAppend) && !c.hasLists()
+	for _, r := range []role{roleValue, roleInput, roleOutput, roleOld, roleNew, roleIfValue} {
+		for i, v := range c.records.filled(r) {
+			switch {
+			case !areText:
+				*v = typedCell(*v)
+			case r == roleOutput && isCAS(strings.ToLower(textOf(c.records.cell(i, roleOp)))): // it still returns a boolean
+				*v = typedCell(*v)
+			case v.Kind() == history.KindInt:
+				*v = history.String(v.String())
 			}
-		}
-		return
-	}
-	for i := range c.records {
-		for r := roleValue; r <= roleNew; r++ {
-			if text, ok := c.records[i].cells[r].Text(); ok {
-				c.records[i].cells[r] = typedText(text)
-			}
-		}
-		if text, ok := c.records[i].cell(roleIfValue).Text(); ok {
-			c.records[i].setCell(roleIfValue, typedText(text))
 		}
 	}
 }
 
-// typedText is like valueCell, but accepts the "" of an object inside a cell or line.
-func typedText(text string) history.Value {
-	if text == "" {
-		return history.String("")
+// hasLists reports whether some value of a table is a list.
+func (c *calls) hasLists() bool {
+	for r := roleValue; r <= roleNew; r++ {
+		for _, v := range c.records.filled(r) {
+			if typedCell(*v).Kind() == history.KindList {
+				return true
+			}
+		}
 	}
-	return valueCell(text)
+	return false
 }
-
-func isAppend(f string) bool { return strings.EqualFold(f, "append") || strings.EqualFold(f, "concat") }

@@ -44,31 +44,40 @@ func isCallsJSON(text []byte, chosen map[string]string) bool {
 
 // recordDecoder decodes the objects of CallsJSON, or the maps of CallsEDN.
 type recordDecoder interface {
-	DecodeRecord() (v history.Value, line int, err error)
+	// DecodeEntries returns the entries of the next record, which are valid until the next
+	// call. If the record is no map, it returns that as other, and no entries.
+	DecodeEntries() (entries []history.Entry, other history.Value, line int, err error)
 }
 
 func (c *calls) readObjects(d recordDecoder) error {
 	var row []field
 	others, _ := c.opts.Mapping.lookup(inFields, otherFields)
+	othersAreRecords := strings.HasPrefix(others, asRecords)
+	isLenient := c.opts.Mapping != nil || c.opts.survey != nil
 	for position := 0; ; position++ {
-		v, line, err := d.DecodeRecord()
+		entries, other, line, err := d.DecodeEntries()
 		switch {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
 			return explain(c.name, err)
-		case isListOfRecords(v) && strings.HasPrefix(others, asRecords): // such as the calls of one client
-			v = history.Map(history.Entry{Key: history.Int(int64(position)), Value: v})
-		case v.Kind() == history.KindList && (c.opts.Mapping != nil || c.opts.survey != nil):
-			c.hasListsOfRecords = c.hasListsOfRecords || isListOfRecords(v) && v.Len() > maxListParts
-			v = byPosition(v)
-		case v.Kind() != history.KindMap:
-			return fail(c.name, line, fmt.Sprintf("found a %s: expected an object for each call", v.Kind()))
+		case entries != nil:
+		case isListOfRecords(other) && othersAreRecords: // such as the calls of one client
+			entries = []history.Entry{{Key: history.Int(int64(position)), Value: other}}
+		case other.Kind() == history.KindList && isLenient:
+			c.hasListsOfRecords = c.hasListsOfRecords || isListOfRecords(other) && other.Len() > maxListParts
+			entries = byPosition(other).Entries()
+		default:
+			return fail(c.name, line, fmt.Sprintf("found a %s: expected an object for each call", other.Kind()))
 		}
-		if strings.HasPrefix(others, asRecords) {
-			v = c.gatherOthers(v)
+		if othersAreRecords {
+			entries = c.gatherOthers(entries)
 		}
-		row = c.objectFields(row[:0], v)
+		if c.opts.Mapping != nil {
+			// It may join fields, and the order of an object's fields may vary.
+			slices.SortFunc(entries, func(a, b history.Entry) int { return history.Compare(a.Key, b.Key) })
+		}
+		row = c.objectFields(row[:0], entries)
 		if err := c.addRow(line, row); err != nil {
 			return err
 		}
@@ -91,8 +100,7 @@ func byPosition(list history.Value) history.Value {
 // objectFields appends the fields of an object to row. As in Porcupine's
 // operations, the operation, key and value may be inside the input, and the result
 // inside the output.
-func (c *calls) objectFields(row []field, v history.Value) []field {
-	entries := v.Entries()
+func (c *calls) objectFields(row []field, entries []history.Entry) []field {
 	flat := slices.ContainsFunc(entries, func(e history.Entry) bool { return c.columnOf(nil, e.Key).role == roleOp })
 	nested := !flat && slices.ContainsFunc(entries, func(e history.Entry) bool {
 		col := c.columnOf(nil, e.Key)
@@ -103,8 +111,8 @@ func (c *calls) objectFields(row []field, v history.Value) []field {
 	for _, e := range entries {
 		col := c.columnOf(nil, e.Key)
 		f := field{col, e.Value, col.role, false}
-		if f.role == noRole && col.meaning == "" {
-			f.role = typeRole(col.name, flat || nested || c.opts.Mapping.gives(roleOp), e.Value, c.opts.Fields)
+		if col.isType && f.role == noRole && col.meaning == "" {
+			f.role = typeRole(flat || nested || c.opts.Mapping.gives(roleOp), e.Value, c.opts.Fields)
 		}
 		if !nested || f.role != roleInput && f.role != roleOutput || e.Value.Kind() != history.KindMap || col.meaning != "" {
 			row = c.expand(row, f)
@@ -126,7 +134,7 @@ func (c *calls) porcupineField(outer *column, e history.Entry) field {
 		case r == roleValue:
 			col.role, col.title = outer.role, outer.title
 		case outer.role == roleOutput && r < roleOutput: // it repeats the request
-			col.role = noRole
+			col.role, col.meaning = noRole, noMeaning
 		}
 	}
 	return field{col, e.Value, col.role, false}
@@ -134,11 +142,10 @@ func (c *calls) porcupineField(outer *column, e history.Entry) field {
 
 // typeRole returns the role of a column named "type": the operation if no other
 // column has it, or else the status if v is one.
-func typeRole(name string, hasOp bool, v history.Value, chosen map[string]string) role {
+func typeRole(hasOp bool, v history.Value, chosen map[string]string) role {
 	word, _ := v.Text()
-	_, isStatus := statuses[canonical(word)]
+	_, isStatus := statusWords[canonical(word)]
 	switch {
-	case canonical(name) != "type":
 	case !hasOp && chosen["op"] == "":
 		return roleOp
 	case isStatus && chosen["status"] == "":

@@ -70,7 +70,7 @@ func (c *calls) logFields(line string) []field {
 		isNamed := at[2] >= 0
 		if !isNamed && strings.HasPrefix(text, "{") {
 			if object := valueCell(line[at[4]:]); object.Kind() == history.KindMap {
-				return c.objectFields(row, object)
+				return c.objectFields(row, object.Entries())
 			}
 		}
 		if !isNamed && text == "" {

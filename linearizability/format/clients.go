@@ -44,8 +44,6 @@ func (c *clients) resolve(e *history.Event, invoked bool) {
 	}
 }
 
-var writers = strings.Fields("write w put set store append add enqueue push cas txn")
-
 // numbered returns the process of a client that has a number in the input.
 func (c *clients) numbered(n int64) int64 {
 	if _, taken := c.name[n]; taken {
@@ -97,8 +95,6 @@ func (c *clients) assign(p int64, name string) {
 	c.name[p], c.next = name, max(c.next, p+1)
 }
 
-const legendPrefix = "processes and their clients: "
-
 // legend returns a note with the clients of the first assigned processes.
 func (c *clients) legend() string {
 	const maxNames = 12
@@ -113,5 +109,5 @@ func (c *clients) legend() string {
 		}
 		parts = append(parts, fmt.Sprintf("%d is %s", p, opfield.Short(history.String(c.name[p]))))
 	}
-	return legendPrefix + strings.Join(parts, ", ")
+	return "processes and their clients: " + strings.Join(parts, ", ")
 }

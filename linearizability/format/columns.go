@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/tenet-go/tenet/linearizability/format/internal/number"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -40,11 +41,14 @@ type column struct {
 	split    bool
 	patterns []*regexp.Regexp
 
-	// ofReads has the first values of an unused field in reads, and inUpdates says
-	// whether other calls have the field.
-	ofReads   words
-	inUpdates bool
-
+	// isIgnored is true if a record had a value in the column that nothing has taken.
+	isIgnored bool
+	// isType is true if the field is named type, which may be the operation or the status.
+	isType bool
+	// hasOutcomes is true if the mapping lists outcomes of the field.
+	hasOutcomes bool
+	// isClaimed is true once claim has accepted the column for its role.
+	isClaimed bool
 	// parent is the column of which this one is a part, or nil.
 	parent *column
 	parts  map[string]*column
@@ -55,6 +59,13 @@ type column struct {
 	holdsRecords, hidden bool
 	// holdsGroups is true if the field is a map of lists of records.
 	holdsGroups bool
+	filledRows  int
+	// inUpdates is true if the field may be a result of an update, and printsReplies if it
+	// has a text such as (nil).
+	inUpdates, printsReplies bool
+	// openWords has the values whose outcome the user has to state.
+	openWords          words
+	isNamedLikeOutcome bool
 }
 
 // field is the value of a column in one record.
@@ -92,6 +103,9 @@ func (c *calls) columnOf(parent *column, key history.Value) *column {
 		col.title, col.label = col.name, history.String(col.name)
 	}
 	col.usual, _ = usualRole(canonical(leaf))
+	col.isType = canonical(col.name) == "type"
+	col.hasOutcomes = slices.Contains(c.outcomeFields, col.name)
+	col.isNamedLikeOutcome = isNamedLikeOutcome(leaf)
 	c.assignRole(col)
 	if len(c.columns) < maxColumns {
 		if *siblings == nil {
@@ -104,7 +118,7 @@ func (c *calls) columnOf(parent *column, key history.Value) *column {
 
 // singleRoles are those for which a mapped field replaces one with a usual name.
 // For the other roles, both are read.
-var singleRoles = []role{roleClient, roleOp, roleStart, roleEnd, roleFinal}
+var singleRoles = []role{roleClient, roleOp, roleStart, roleEnd, roleFinal, roleDuration}
 
 // assignRole takes the role from Options.Fields, the mapping or the name, in this order.
 func (c *calls) assignRole(col *column) {
@@ -180,7 +194,7 @@ func (f field) typed() history.Value {
 	if !f.untyped || f.value.IsNil() {
 		return f.value
 	}
-	return valueCell(textOf(f.value))
+	return typedCell(f.value)
 }
 
 // expand appends f to row, or its parts if the mapping names them.
@@ -266,16 +280,36 @@ func (c *calls) partsOf(f field) []field {
 
 // cellField returns a field with the text of a table or log.
 func (c *calls) cellField(col *column, text string) field {
-	// Most cells are integers, which are much cheaper than strings. Only values and
-	// times with a layout may turn out to be text.
-	mayBeText := col.role >= roleValue && col.role <= roleNew || col.role == roleIfValue || isTime(col.role) && c.opts.TimeFormat != ""
+	// Numbers are much cheaper than strings. typeValues can spell an integer again.
+	mayBeText := isTime(col.role) && c.opts.TimeFormat != ""
 	if n, isInt := opfield.Decimal(text); isInt && !mayBeText {
 		return field{col, history.Int(n), col.role, false}
 	}
 	if isNull(text) {
 		return field{col, history.Nil, col.role, true}
 	}
-	return field{col, history.String(text), col.role, true}
+	if x, isFraction := c.plainFraction(col, text); isFraction && !mayBeText {
+		return field{col, history.Float(x), col.role, false}
+	}
+	v, isCached := c.texts.Get([]byte(text))
+	if !isCached {
+		v = history.String(text)
+		c.texts.Put(textOf(v), v)
+	}
+	return field{col, v, col.role, true}
+}
+
+// plainFraction parses a time such as 1.25 in a column whose decimal mark is the point.
+func (c *calls) plainFraction(col *column, text string) (x float64, isFraction bool) {
+	if !isTime(col.role) || col.meaning != "" || col.hasOutcomes || c.numbers == nil || c.numbers.Decimal != "." {
+		return 0, false
+	}
+	whole, fraction, hasPoint := strings.Cut(text, ".")
+	if !hasPoint || number.Digits([]byte(whole)) < len(whole) || number.Digits([]byte(fraction)) < len(fraction) {
+		return 0, false
+	}
+	x, err := strconv.ParseFloat(text, 64)
+	return x, err == nil
 }
 
 // addRow takes the fields of one record of the input.
@@ -293,30 +327,28 @@ func (c *calls) addRow(line int, row []field) error {
 		}
 	}
 	c.detectEvents(row)
-	r := record{line: line, returnLine: line, position: c.rows}
+	r := &c.current
+	*r = record{recordInfo: recordInfo{line: int32(line), returnLine: int32(line), position: int32(c.rows)}}
 	c.rows++
-	if c.opts.survey != nil {
-		c.noteFields(&r, row)
-	}
-	// The meaning of the other fields may depend on the key and the operation.
-	for _, hasRole := range [...]bool{true, false} {
-		for _, f := range row {
-			if (f.role != noRole) == hasRole && !slices.Contains(c.outcomeFields, f.name) {
-				c.set(&r, f)
-			}
+	for _, f := range row {
+		if !f.hasOutcomes {
+			c.set(r, f)
 		}
 	}
-	skips := c.rename(&r)
-	c.stateOutcome(&r, row)
+	skips := c.rename(r)
+	c.stateOutcome(r, row)
+	if c.opts.survey != nil {
+		c.noteFields(r, row)
+	}
 	if r.skips { // the line is no record, so its cells may be anything
 		c.skipped++
 		return nil
 	}
-	if wrong := cmp.Or(c.conflict, c.typeCells(&r)); wrong != "" && c.opts.survey == nil {
+	if wrong := cmp.Or(c.conflict, c.typeCells(r)); wrong != "" && c.opts.survey == nil {
 		return fail(c.name, line, wrong)
 	}
-	if c.hasEvents && (!r.cell(roleEvent).IsNil() || !skips) {
-		return c.addEvent(&r, skips)
+	if c.hasEvents && (!r.cells[roleEvent].IsNil() || !skips) {
+		return c.addEvent(r, skips)
 	}
 	if skips {
 		c.skipped++
@@ -327,16 +359,13 @@ func (c *calls) addRow(line int, row []field) error {
 
 // set stores a field in the cell of its role.
 func (c *calls) set(r *record, f field) {
-	switch {
-	case f.role == noRole && (f.meaning == noMeaning || f.meaning == asExpiry):
-		return
-	case f.role == noRole && f.untyped && f.value.IsNil():
-		return
-	case f.role == noRole:
-		c.ignore(r, f)
+	if f.role == noRole {
+		f.isIgnored = f.isIgnored || !f.value.IsNil()
 		return
 	}
-	c.conflict = cmp.Or(c.conflict, c.claim(f.role, f.column))
+	if !f.isClaimed || f.role != f.column.role {
+		c.conflict = cmp.Or(c.conflict, c.claim(f.role, f.column))
+	}
 	if f.sumUnit != 0 {
 		c.conflict = cmp.Or(c.conflict, r.addTerm(f))
 		return
@@ -350,21 +379,20 @@ func (c *calls) set(r *record, f field) {
 	switch {
 	case !f.untyped || v.IsNil():
 	case f.role == roleKey: // 1 and 1.0 are different keys
-		v = keyCell(textOf(v))
 	case f.role >= roleValue && f.role <= roleNew && c.untyped, f.role == roleIfValue && c.untyped: // see typeValues
 	case !isTime(f.role) || f.role == roleDuration: // see typeCells
 		v = f.typed()
 	}
 	if f.alsoOld {
 		c.column[roleIfValue], c.namesConditions = f.title, true
-		r.setCell(roleIfValue, v)
+		r.cells[roleIfValue] = v
 	}
-	earlier := r.cell(f.role)
+	earlier := r.cells[f.role]
 	if !earlier.IsNil() && earlier != v && f.meaning == "" && !c.opts.Mapping.gives(f.role) {
 		c.info.note(fmt.Sprintf("a call has two values for %q; the last one is used", roles[f.role].name))
 		earlier = history.Nil
 	}
-	r.setCell(f.role, combine(f.role, earlier, v))
+	r.cells[f.role] = combine(f.role, earlier, v)
 }
 
 // addTerm adds a field such as the seconds of a time to that time.
@@ -372,12 +400,12 @@ func (r *record) addTerm(f field) (wrong string) {
 	if f.value.IsNil() {
 		return ""
 	}
-	sum, _ := r.cell(f.role).Int()
+	sum, _ := r.cells[f.role].Int()
 	n, err := strconv.ParseInt(textOf(f.value), 10, 64)
 	if err != nil || n < 0 || n > (math.MaxInt64-sum)/f.sumUnit {
 		return fmt.Sprintf("%q is %s: expected a whole number of 0 or more, and a sum below 292 years", f.title, opfield.Short(f.value))
 	}
-	r.setCell(f.role, history.Int(sum+n*f.sumUnit))
+	r.cells[f.role] = history.Int(sum + n*f.sumUnit)
 	return ""
 }
 
@@ -391,7 +419,7 @@ func combine(r role, first, second history.Value) history.Value {
 	case r == roleClient || r == roleOp || isTime(r): // such as a date and a time of day
 		return history.String(textOf(first) + " " + textOf(second))
 	case r == roleStatus:
-		if status, _ := statusOf(first); status == history.OK {
+		if senseOfStatus(first, history.Nil) == success {
 			return second
 		}
 	case r == roleError && isNoError(first), isZero(first):
@@ -408,6 +436,7 @@ func (c *calls) claim(r role, col *column) (wrong string) {
 		return fmt.Sprintf("both %q and %q could be the %s: expected one; choose with --field %[3]s=NAME", earlier, col.title, roles[r].name)
 	}
 	c.column[r], c.unit[r] = col.title, cmp.Or(col.unit, c.unit[r])
+	col.isClaimed = r == col.role
 	return ""
 }
 
@@ -417,12 +446,12 @@ func (c *calls) typeCells(r *record) (wrong string) {
 		return ""
 	}
 	for _, at := range [...]role{roleStart, roleEnd, roleTime} {
-		if text, isText := r.cell(at).Text(); isText {
+		if text, isText := r.cells[at].Text(); isText {
 			v, err := timeCell(text, c.numbers, c.opts.TimeFormat)
 			if err != nil {
 				return fmt.Sprintf("%q: %v", c.column[at], err)
 			}
-			r.setCell(at, v)
+			r.cells[at] = v
 		}
 	}
 	return ""
@@ -435,7 +464,7 @@ func (c *calls) rename(r *record) (skips bool) {
 		return false
 	}
 	name := textOf(r.cells[roleOp])
-	if !r.cell(roleEvent).IsNil() && (name == "" || r.isNemesis()) { // a return need not repeat the name
+	if !r.cells[roleEvent].IsNil() && (name == "" || r.isNemesis()) { // a return need not repeat the name
 		return false
 	}
 	if c.opts.survey != nil {
@@ -450,9 +479,11 @@ func (c *calls) rename(r *record) (skips bool) {
 	return meaning == skipped
 }
 
+var emptyText = history.String("")
+
 // isZero reports whether v is nil or the zero value of a Go struct's field.
 func isZero(v history.Value) bool {
-	return v.IsNil() || v == history.String("") || v == history.Int(0)
+	return v.IsNil() || v == emptyText || v == history.Int(0)
 }
 
 // dropZeros empties a cell that is "" or 0 in every call of its operation, if
@@ -473,11 +504,10 @@ func (c *calls) dropZeros(r *record, purpose ...role) {
 func (c *calls) isAlwaysZero(op history.Value, at role) bool {
 	if c.filled == nil {
 		c.filled = map[history.Value]uint16{}
-		for i := range c.records {
-			cells := &c.records[i].cells
-			for r := roleValue; r <= roleNew; r++ {
-				if !isZero(cells[r]) {
-					c.filled[cells[roleOp]] |= 1 << r
+		for r := roleValue; r <= roleNew; r++ {
+			for i, v := range c.records.filled(r) {
+				if !isZero(*v) {
+					c.filled[c.records.cell(i, roleOp)] |= 1 << r
 				}
 			}
 		}

@@ -20,9 +20,6 @@ func (c *calls) hasConditions() bool {
 	return c.column[roleVersion] != "" || slices.ContainsFunc(conditionRoles, func(r role) bool { return c.column[r] != "" })
 }
 
-// mayHaveCondition reports whether an operation named put may have been refused.
-func (c *calls) mayHaveCondition() bool { return c.hasConditions() && !c.namesConditions }
-
 // namesCondition reports whether an operation is conditional by its name.
 func namesCondition(f string) bool { return isCAS(f) || f == "put-if" }
 
@@ -35,23 +32,23 @@ func (c *calls) setCondition(op *history.Operation, r *record) bool {
 	}
 	value := cmp.Or(r.cells[roleNew], r.cells[roleInput], r.cells[roleValue])
 	has := func(at role) bool {
-		v := r.cell(at)
-		return (named || !c.namesConditions) && !v.IsNil() && v != history.String("")
+		v := r.cells[at]
+		return (named || !c.namesConditions) && !v.IsNil() && v != emptyText
 	}
 	byVersion := "put-if-revision"
 	if c.column[roleIfVersion] != "" {
 		byVersion = "put-if-version"
 	}
 	switch {
-	case has(roleIfAbsent) && !slices.Contains(falseWords, canonical(textOf(r.cell(roleIfAbsent)))):
+	case has(roleIfAbsent) && !slices.Contains(falseWords, canonical(textOf(r.cells[roleIfAbsent]))):
 		op.F, op.Input = "put-if-absent", value
 	case has(roleIfValue):
-		op.F, op.Input = "cas", history.List(r.cell(roleIfValue), value)
+		op.F, op.Input = "cas", history.List(r.cells[roleIfValue], value)
 	case has(roleIfVersion) || has(roleIfRevision):
-		op.F, op.Input = byVersion, history.List(cmp.Or(r.cell(roleIfVersion), r.cell(roleIfRevision)), value)
+		op.F, op.Input = byVersion, history.List(cmp.Or(r.cells[roleIfVersion], r.cells[roleIfRevision]), value)
 	case named && c.column[roleOld] == "" && value.Len() == 0: // it expects no value, or no version
 		op.F, op.Input = "put-if-absent", value
-	case !named && !isZero(r.cell(roleVersion)):
+	case !named && !isZero(r.cells[roleVersion]):
 		op.F, op.Input = byVersion, history.List(history.Nil, value)
 	default:
 		return false
@@ -62,18 +59,18 @@ func (c *calls) setCondition(op *history.Operation, r *record) bool {
 
 // setVersion passes on the version that a successful call reported.
 func (c *calls) setVersion(op *history.Operation, r *record) {
-	if r.more == nil || op.Status != history.OK || op.Hint != history.NoHint || c.opts.Mapping != nil && c.opts.Mapping.putsOnly {
+	if !c.hasConditions() || op.Status != history.OK {
 		return
 	}
-	version := r.cell(roleVersion)
+	version := r.cells[roleVersion]
 	switch {
 	case slices.Contains(readers, op.F):
 		// A read has no condition, so that field holds the version that it saw.
-		if version = cmp.Or(version, r.cell(roleIfVersion), r.cell(roleIfRevision)); !isZero(version) && !op.Output.IsNil() {
+		if version = cmp.Or(version, r.cells[roleIfVersion], r.cells[roleIfRevision]); !isZero(version) && !op.Output.IsNil() {
 			op.F, op.Output = "get-versioned", history.List(op.Output, version)
 		}
 	case op.F != "put-if-version" && op.F != "put-if-revision" || isZero(version):
-	case op.Output.IsNil() || op.Output == version || op.Output == history.String("") || op.Output == history.Bool(true) || acknowledges("put", op.Output) && op.Output.Kind() != history.KindInt:
+	case op.Output.IsNil(), op.Output == version, op.Output == emptyText, op.Output == history.Bool(true), isAcknowledgment(op.Output):
 		op.Output = history.Map(history.Entry{Key: history.Keyword("version"), Value: version})
 	}
 }

@@ -34,11 +34,10 @@ func undetected(peek []byte, name string) error {
 	if len(text) == 0 {
 		return fail(name, 0, "the input is empty, expected a history in one of the formats "+names())
 	}
-	msg := fmt.Sprintf("unrecognized format, beginning with %q: expected one of", scan.Brief(text))
-	for _, a := range about {
-		msg += fmt.Sprintf("\n  %-11s  %s", a.format, a.text)
+	if bytes.IndexByte(text, 0) >= 0 {
+		return fail(name, 0, fmt.Sprintf("unrecognized format, beginning with %q: expected text in UTF-8, or in UTF-16 with a byte order mark", scan.Brief(text)))
 	}
-	return fail(name, 0, msg)
+	return fail(name, 0, fmt.Sprintf("unrecognized format, beginning with %q: expected a --mapping, or one of %s", scan.Brief(text), names()))
 }
 
 // detect returns the format, or "". It is certain if more text would not change

@@ -69,7 +69,7 @@ func TestEventsBeginWithUnknownFields(t *testing.T) {
 	for _, name := range []string{"events", "committed", "params", "info", "data", "node"} {
 		text := `{"` + name + `":1,"type":"invoke","f":"read","process":0}` + "\n" + jsonOK
 		for _, r := range []io.Reader{strings.NewReader(text), iotest.OneByteReader(strings.NewReader(text))} {
-			h, info, err := format.Read(context.Background(), r, "file", format.Options{})
+			h, info, err := format.Read(context.Background(), r, "file", format.Options{Readings: "fields=ignored"})
 			require.NoError(t, err, name)
 			require.Equal(t, format.JepsenJSON, info.Format, name)
 			require.Len(t, h.Operations, 1, name)

@@ -15,22 +15,21 @@ import (
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
-// Draft returns the text of a [Mapping] for an input that was refused or left a
-// question open. It has what the reader understands, including opts.Mapping, and a
-// ? for each meaning that only the user knows. The cause is the error of reading,
-// of the check or of [Review], or the reason why the verdict is undecided.
+// Draft returns the text of a [Mapping] for an input that cannot be checked without one,
+// and otherwise "". It has what the reader understands, including opts.Mapping, and a ? for
+// each meaning that only the user knows. That includes the questions that a check would
+// ask afterwards. The draft depends only on the input and the arguments.
 //
-// Each call of read must read the input from its start with the given options. Draft
-// looks at the first 250,000 records or 100 MiB of each file, and shortens a section
-// that would not fit on a screen. It returns "" if no mapping can help, as with a
-// syntax error.
-func Draft(opts Options, read func(Options) (*history.History, error), cause error) string {
-	s := takeSurvey(opts, read, false)
+// Each call of read must read the input from its start with the given options. modelName
+// is the model that the user has named, or "".
+func Draft(opts Options, read func(Options) (*history.History, error), modelName string) string {
+	s := takeSurvey(opts, read)
 	if s == nil || s.rows == 0 {
 		return ""
 	}
 	given := opts.Mapping
-	d := newDraft(s, given, cause, false)
+	modelName = cmp.Or(modelName, given.setting("model"))
+	d := newDraft(s, given, modelName)
 	// What a draft proposes shows more of the input, such as the fields of nested
 	// records, or the words of the operation. One round of editing needs those too.
 	for range maxPathDepth {
@@ -38,46 +37,15 @@ func Draft(opts Options, read func(Options) (*history.History, error), cause err
 			break
 		}
 		opts.Mapping = d.proposed
-		next := takeSurvey(opts, read, false)
-		if next == nil || next.rows == 0 {
+		if s = takeSurvey(opts, read); s == nil || s.rows == 0 {
 			break
 		}
-		s, d = next, newDraft(next, given, cause, false)
+		d = newDraft(s, given, modelName)
 	}
-	// Without a ?, a draft helps only if it changes how the input is read.
-	if d.blanks == 0 && d.proposed == given && !d.groupsStatements() && (s.detected.hasRecords() || d.isNative()) {
-		var flaw *history.Error
-		if !s.detected.hasRecords() || !errors.As(cause, &flaw) || flaw.Line == 0 {
-			return ""
-		}
-		// A record is wrong although all its fields have roles, so a role may be wrong.
-		if d = newDraft(s, given, cause, true); d.blanks == 0 {
-			return ""
-		}
+	if !d.isNeeded() {
+		return ""
 	}
-	if d.needsOnlyReadings() && !errors.As(cause, new(*history.Error)) {
-		d.text.Reset()
-		// Unlike a mapping of fields, this one leaves the input its format.
-		d.writeReadings(d.lacksStart() && !d.detected.StartsEmpty())
-	}
-	return fmt.Sprintf("# Draft mapping for %s. Save it, replace each ?, and pass it with --mapping FILE.\n%s", display.Clean(s.name), &d.text)
-}
-
-func newDraft(s *survey, given *Mapping, cause error, doubtsRoles bool) *draft {
-	d := &draft{survey: s, given: given, proposed: s.opts.Mapping, cause: cause.Error(), doubts: s.doubts(), doubtsRoles: doubtsRoles}
-	errors.As(cause, &d.question)
-	d.writeFields()
-	d.writeOperations()
-	d.writeEvents()
-	d.writeOutcomes()
-	d.writePatterns()
-	d.writeReadings(d.lacksStart())
-	// The settings come first, but depend on what the sections leave open.
-	sections := d.text.String()
-	d.text.Reset()
-	d.writeSettings()
-	d.text.WriteString(sections)
-	return d
+	return fmt.Sprintf("# Draft mapping for %s. Save it, replace each ?, and pass it with --mapping FILE.\n%s", display.Clean(d.name), &d.text)
 }
 
 // draft is the text of a mapping while it is written.
@@ -86,45 +54,105 @@ type draft struct {
 	// given is the user's mapping. proposed also has the lines that the reader does
 	// not find itself.
 	given, proposed *Mapping
-	cause           string
-	question        *question // nil unless Review has made the cause
-	doubts          []doubt
-	// doubtsRoles opens the roles of the key and all values.
-	doubtsRoles bool
+	modelName       string
 
 	text strings.Builder
-	// blanks counts the lines with a ?, and the others those of one section.
-	blanks, blankOperations, blankReadings int
+	// blocked is true if the input has no verdict without some line. A flag can answer
+	// the other questions as well.
+	blocked bool
+	// openFields are those whose role the draft asks for, and openOperations the
+	// operations whose function it asks for.
+	openFields     []*column
+	openOperations int
+}
+
+func newDraft(s *survey, given *Mapping, modelName string) *draft {
+	d := &draft{survey: s, given: given, proposed: s.opts.Mapping, modelName: modelName}
+	d.blameRejectedArguments()
+	d.writeFields()
+	d.writeOperations()
+	d.writeEvents()
+	d.writeOutcomes()
+	d.writePatterns()
+	d.writeReadings()
+
+	// The settings come first, but depend on what the sections leave open.
+	sections := d.text.String()
+	d.text.Reset()
+	d.writeSettings()
+	d.text.WriteString(sections)
+	return d
+}
+
+// blameRejectedArguments asks again for the fields of the key and the values, if the user's
+// model has the function of a call, but rejects its argument.
+func (d *draft) blameRejectedArguments() {
+	m, err := model.New(d.modelName, model.Options{})
+	if err != nil || d.needsPattern || slices.ContainsFunc(d.columns, d.needsRole) {
+		return
+	}
+	isRejected := func(op history.Operation) bool {
+		op.Status, op.Output = history.Info, history.Nil
+		_, err := m.Decode(&op)
+		return err != nil && !errors.Is(err, model.ErrUnknownFunction)
+	}
+	if d.detected.hasRecords() && !d.hasStatements() && slices.ContainsFunc(d.ops, isRejected) {
+		d.blame(roleKey, roleValue, roleInput, roleOutput)
+	}
+}
+
+// isNeeded reports whether the mapping would make a difference.
+func (d *draft) isNeeded() bool {
+	if isJepsen(d.detected) && d.given == nil {
+		// Jepsen's events are read without a mapping, and have no words for outcomes.
+		return !d.isNative() || d.openOperations > 0 || (d.detected == JepsenJSON || d.lacksResults()) && slices.ContainsFunc(d.openFields, d.mayMatter)
+	}
+	return d.blocked || d.proposed != d.given || !d.detected.hasRecords() && d.given == nil || d.groupsStatements()
+}
+
+// mayMatter reports whether the reader of events may refuse a field.
+func (d *draft) mayMatter(col *column) bool {
+	return d.opts.Readings.Answer("fields") == "" && !d.describesRecord(col)
+}
+
+// lacksResults reports whether the input has reads, and none has a result.
+func (d *draft) lacksResults() bool {
+	reads := func(op history.Operation) bool { return isSuccessfulRead(&op) }
+	hasResult := func(op history.Operation) bool { return reads(op) && !op.Output.IsNil() }
+	return slices.ContainsFunc(d.ops, reads) && !slices.ContainsFunc(d.ops, hasResult)
+}
+
+// isNative reports whether the input has only Jepsen's words for events.
+func (d *draft) isNative() bool {
+	isForeign := func(word string) bool {
+		_, known := opfield.TypeOf([]byte(word))
+		return !known
+	}
+	isType := func(col *column) bool { return col.role == roleEvent && col.name == "type" }
+	return slices.ContainsFunc(d.columns, isType) && !slices.ContainsFunc(d.events, isForeign)
+}
+
+// groupsStatements reports whether any mapping would turn the records into transactions.
+func (d *draft) groupsStatements() bool {
+	return d.given == nil && d.column[roleTxn] == "" && d.hasFunction(func(f string) bool { return f == "commit" })
+}
+
+func (d *draft) hasFunction(matches func(f string) bool) bool {
+	return slices.ContainsFunc(d.operations, func(name string) bool { return matches(d.functionFor(name)) })
+}
+
+// functionFor returns the function that an operation of the input stands for.
+func (d *draft) functionFor(name string) string {
+	if f, isMapped := d.opts.Mapping.lookup(inOperations, name); isMapped {
+		return f
+	}
+	return functionName(name)
 }
 
 // line is an entry of a draft. An inactive one is only shown, as a comment.
 type line struct {
 	left, right, comment string
 	inactive             bool
-}
-
-// isNative reports whether the input has only Jepsen's fields and words for events,
-// so that reading it as records would change nothing.
-func (d *draft) isNative() bool {
-	return slices.ContainsFunc(d.columns, func(col *column) bool { return col.role == roleEvent && col.name == "type" }) &&
-		!slices.ContainsFunc(d.events, func(word string) bool {
-			_, known := opfield.TypeOf([]byte(word))
-			return !known
-		})
-}
-
-// needsOnlyReadings reports whether the other sections would repeat what the reader
-// finds itself. Jepsen's errors need no lines, since its :fail and :info have a meaning.
-func (d *draft) needsOnlyReadings() bool {
-	if d.given != nil || d.blankReadings == 0 || d.groupsStatements() {
-		return false
-	}
-	return d.blanks == d.blankReadings || isJepsen(d.detected)
-}
-
-// groupsStatements reports whether any mapping would turn the records into transactions.
-func (d *draft) groupsStatements() bool {
-	return d.given == nil && slices.ContainsFunc(d.operations, func(name string) bool { return functionName(name) == "commit" })
 }
 
 // maxOpenWords limits the questions in a section of words, so that a draft fits on a screen.
@@ -137,7 +165,6 @@ func (d *draft) writeWords(section, help string, lines []line) {
 	open := 0
 	for _, l := range lines {
 		switch {
-		case l.inactive && len(lines) > maxOpenWords:
 		case l.right != unanswered:
 			shown = append(shown, l)
 		case open < maxOpenWords:
@@ -186,21 +213,23 @@ func (d *draft) writeSection(section, help string, lines []line) {
 		d.writeComment(help)
 	}
 	for _, l := range lines {
-		text := quoteIfNeeded(l.left) + " = " + l.right
-		if section == inPatterns && l.right != unanswered || strings.ContainsAny(l.right, "#\"`") || l.right != strings.TrimSpace(l.right) {
-			text = fmt.Sprintf("%s = %#q", quoteIfNeeded(l.left), l.right)
-		}
-		switch {
-		case l.inactive:
-			text = "# " + text
-		case l.right == unanswered:
-			d.blanks++
-		}
-		if l.comment != "" {
-			text = fmt.Sprintf("%-28s # %s", text, display.Clean(l.comment))
-		}
-		d.text.WriteString(text + "\n")
+		d.writeLine(section, l)
 	}
+}
+
+func (d *draft) writeLine(section string, l line) {
+	text := quoteIfNeeded(l.left) + " = " + l.right
+	isPattern := section == inPatterns && l.right != unanswered
+	if isPattern || strings.ContainsAny(l.right, "#\"`") || l.right != strings.TrimSpace(l.right) {
+		text = fmt.Sprintf("%s = %#q", quoteIfNeeded(l.left), l.right)
+	}
+	if l.inactive {
+		text = "# " + text
+	}
+	if l.comment != "" {
+		text = fmt.Sprintf("%-28s # %s", text, display.Clean(l.comment))
+	}
+	d.text.WriteString(text + "\n")
 }
 
 var plainText = regexp.MustCompile(`^[\pL\d_:/*.+-]+$`)
@@ -212,81 +241,77 @@ func quoteIfNeeded(text string) string {
 	return strconv.Quote(text)
 }
 
-// writeSettings opens each setting whose flag the cause names.
+// settingHelp explains the settings that a survey may find missing.
+var settingHelp = map[string]string{
+	"time-format":    "a unit such as ms, or a Go layout such as 2/1/2006 15:04:05",
+	"types":          `ignored, if 1 and "1" are the same`,
+	"order":          "without a start and an end: file if each call ended before the next record, or none",
+	encodingSetting:  strings.Join(encodingNames(), ", "),
+	separatorSetting: `between the elements that a read returns, such as | or " "; or none`,
+}
+
 func (d *draft) writeSettings() {
-	lines := []line{{left: "format", right: string(d.info.Format)}}
-	if d.opts.file != "" { // the files may differ in it
-		lines = nil
+	var lines []line
+	if d.opts.file == "" { // several files may differ in it
+		lines = append(lines, line{left: "format", right: string(d.info.Format)})
 	}
-	switch {
-	case d.asksEncoding():
-		lines = append(lines, line{left: encodingSetting, right: unanswered, comment: strings.Join(encodingNames(), ", ")})
-	case d.asksSeparator(): // below
-	case strings.Contains(d.cause, "--model") && d.blankOperations == 0:
-		lines = append(lines, line{left: "model", right: unanswered, comment: "one that tenet history --help lists"})
-	case strings.Contains(d.cause, "--order") && d.hasEvents:
-		lines = append(lines, line{left: "order", right: unanswered, comment: "file, or time"})
-	case strings.Contains(d.cause, "--time-format") && !d.blamesEnd() || strings.Contains(d.cause, "has no unit"):
-		lines = append(lines, line{left: "time-format", right: unanswered, comment: `a unit such as ms, or a Go layout such as 2/1/2006 15:04:05`})
-	case strings.Contains(d.cause, "differs only in its type"):
-		lines = append(lines, line{left: "types", right: unanswered, comment: `ignored, if 1 and "1" are the same`})
-	case d.lacksTime() && !d.hasEvents:
-		// A field that is still open may be the time.
-		lines = append(lines, line{left: "order", right: unanswered, inactive: d.blanks > 0,
-			comment: "without a start and an end: file if each call ended before the next record, or none"})
+	if d.modelName == "" && !d.hasStatements() {
+		// Transactions that the mapping puts together determine their model.
+		mayGroup := func(col *column) bool { return canonical(col.leaf) == roles[roleTxn].name || d.mayBeAccessSet(col) }
+		lines = append(lines, line{
+			left: "model", right: unanswered, inactive: slices.ContainsFunc(d.openFields, mayGroup),
+			comment: "the kind of object, such as kv or queue: tenet history --help lists them",
+		})
 	}
+
+	needs := slices.Clone(d.needs)
 	if d.lacksSeparator() {
-		lines = append(lines, line{left: separatorSetting, right: unanswered, comment: `between the elements that a read returns, such as | or " "; or none`})
+		needs.add(separatorSetting)
 	}
-	if d.column[roleOp] == "" || d.blankOperations > 0 || d.mayLackModel() {
-		lines = append(lines, d.optionalSettings()...)
+	// A field that is still open may be the time.
+	var optional []string
+	switch lacksTime := d.lacksTime() && !d.hasEvents; {
+	case lacksTime && len(d.openFields) > 0:
+		optional = []string{"order", "time-format"}
+	case lacksTime:
+		needs.add("order")
+	}
+	for _, name := range needs {
+		lines = append(lines, line{left: name, right: unanswered, comment: settingHelp[name]})
+		d.blocked = true
+	}
+	for _, name := range optional {
+		if !slices.Contains(needs, name) && d.opts.Mapping.setting(name) == "" {
+			lines = append(lines, line{left: name, right: unanswered, comment: settingHelp[name], inactive: true})
+		}
+	}
+	if d.info.Format == CallsCSV && !d.lacksHeader && d.column[roleOp] == "" {
+		lines = append(lines, line{left: headerSetting, right: noHeader, inactive: true, comment: "if the first line is a call; the fields are then 1, 2 and so on"})
 	}
 	d.writeSection(settings, "", lines)
 }
 
-// mayLackModel reports whether a word such as pop fits several containers, and no check
-// has run that could have asked for the model.
-func (d *draft) mayLackModel() bool {
-	fitsSeveral := func(r record) bool {
-		word := strings.ToLower(textOf(r.cells[roleOp]))
-		return slices.Contains(removals, word) && word != "dequeue" && word != "deq"
-	}
-	return strings.Contains(d.cause, noFieldFor) && slices.ContainsFunc(d.records, fitsSeveral)
+// hasStatements reports whether the mapping groups the records into transactions, which
+// also determines their model.
+func (d *draft) hasStatements() bool {
+	return d.column[roleTxn] != "" || d.hasFunction(func(f string) bool { return f == "commit" })
 }
 
-// optionalSettings are those that an input may need once its operations are known.
-func (d *draft) optionalSettings() []line {
-	var lines []line
-	if d.info.Format == CallsCSV && !d.lacksHeader && d.column[roleOp] == "" {
-		lines = append(lines, line{left: headerSetting, right: noHeader, inactive: true, comment: "if the first line is a call; the fields are then 1, 2 and so on"})
-	}
-	if d.opts.Mapping.setting("model") == "" {
-		// Functions that the user has yet to name may well show the model.
-		lines = append(lines, line{left: "model", right: unanswered, inactive: !d.mayLackModel(),
-			comment: "such as queue, if the operations fit several of those in tenet history --help"})
-	}
-	return lines
-}
+// collectionModels are the models and workload checks whose reads return a collection.
+var collectionModels = strings.Fields("list set list-append g-set set-full jepsen-set broadcast")
 
-func (d *draft) asksEncoding() bool { return d.question != nil && d.question.field == "" }
-
-// asksSeparator reports whether the cause is a read that should have a collection.
-func (d *draft) asksSeparator() bool {
-	return d.opts.Mapping.separator() == "" && lacksCollection.MatchString(d.cause)
-}
-
-// lacksSeparator also reports whether that would be the next cause, once there is a model.
+// lacksSeparator reports whether a read may have a collection in one text.
 func (d *draft) lacksSeparator() bool {
-	mayBeNext := strings.Contains(d.cause, "cannot infer a model") && d.opts.Mapping.separator() == "" && d.likelySeparator() != ""
-	return d.asksSeparator() || mayBeNext
-}
-
-var lacksCollection = regexp.MustCompile(`names the separator|returns a collection|or nil for the empty one|expected a set or a list`)
-
-// blamesEnd reports whether the cause is an end that is no time, although the start
-// of its call is one. It may stand for no end, as Go's zero time does.
-func (d *draft) blamesEnd() bool {
-	return !d.hasEvents && d.column[roleStart] != "" && strings.Contains(d.cause, strconv.Quote(d.column[roleEnd])+": expected")
+	if d.opts.Mapping.setting(separatorSetting) != "" {
+		return false
+	}
+	if d.modelName == "" {
+		return d.hasSeparatedRead()
+	}
+	returnsScalar := func(op history.Operation) bool {
+		return isSuccessfulRead(&op) && !op.Output.IsNil() && op.Output.Kind() < history.KindList
+	}
+	return slices.Contains(collectionModels, d.modelName) && (d.hasSeparatedRead() || slices.ContainsFunc(d.ops, returnsScalar))
 }
 
 // isSplitTime reports whether a time has parts, such as seconds and nanoseconds.
@@ -300,7 +325,8 @@ func (d *draft) lacksTime() bool {
 		return d.isTimeless()
 	}
 	hasStart, hasEnd := d.column[roleStart] != "", d.column[roleEnd] != ""
-	return !d.isTimeless() && !(hasStart && hasEnd) && !((hasStart || hasEnd) && d.usesDuration())
+	hasBoth := hasStart && hasEnd || (hasStart || hasEnd) && d.usesDuration()
+	return !d.isTimeless() && !hasBoth
 }
 
 // writePatterns offers to split a text into fields.
@@ -308,9 +334,10 @@ func (d *draft) writePatterns() {
 	var lines []line
 	switch {
 	case len(d.opts.Mapping.entries(inPatterns)) > 0:
-	case strings.Contains(d.cause, "has no old value") && d.blanks == 0:
+	case d.needsPattern && len(d.openFields) == 0:
 		lines = append(lines, line{left: cmp.Or(d.column[roleInput], d.column[roleValue]), right: unanswered, comment: "such as `(?P<old>.*)->(?P<new>.*)`"})
-	case d.blankOperations > maxOpenWords:
+		d.blocked = true
+	case d.openOperations > maxOpenWords:
 		lines = append(lines, line{left: d.column[roleOp], right: `(?P<op>\S+) (?P<key>\S+) ?(?P<value>.*)`, inactive: true})
 	case d.info.Format == CallsLog && d.column[roleOp] == "":
 		lines = append(lines, line{left: logLine, right: `(?P<client>\S+) (?P<op>\S+) ...`, inactive: true, comment: "in place of the fields above"})
@@ -321,29 +348,42 @@ func (d *draft) writePatterns() {
 func (d *draft) writeOperations() {
 	if d.column[roleOp] == "" {
 		d.writeWordsHelp()
+		d.blocked = true
 		return
 	}
 	var lines []line
 	for _, name := range d.operations {
-		meaning, isMapped := d.opts.Mapping.lookup(inOperations, name)
-		if !isMapped {
-			meaning = functionName(name)
+		l := line{left: name, right: d.functionFor(name)}
+		if l.right != skipped && !d.knowsFunction(l.right) {
+			l.right = unanswered
+			d.openOperations++
+			d.blocked = true
 		}
-		l := line{left: name, right: meaning}
-		isRefused := strings.Contains(d.cause, "unknown function "+strconv.Quote(meaning))
-		if name == "" && !isMapped {
+		if name == "" && l.right == unanswered {
 			l.comment = "records without an operation"
 			// They are returns if a field that is still open is the event.
-			l.inactive = d.blanks > 0 && !d.hasEvents && d.lacksTime()
-		}
-		if isRefused || !isMapped && !isFunction(meaning) {
-			l.right = unanswered
-			d.blankOperations++
+			l.inactive = len(d.openFields) > 0 && !d.hasEvents && d.lacksTime()
 		}
 		lines = append(lines, l)
 	}
 	d.writeWords(inOperations, "A function that tenet history --help lists, such as get, put, cas, put-if-absent, delete, add, "+
 		"enqueue, dequeue, acquire or release; put-if for a put with an if- field; begin, commit or abort; or skip.", lines)
+}
+
+// knowsFunction reports whether the user's model has a function. Without a model, any may.
+func (d *draft) knowsFunction(f string) bool {
+	m, err := model.New(d.modelName, model.Options{})
+	switch {
+	case f == "":
+		return false
+	case strings.HasSuffix(d.modelName, ".tla"), f == "put-if":
+		return true
+	case err == nil && !d.hasStatements():
+		return hasFunction(m, f)
+	case d.hasStatements():
+		return slices.Contains(slices.Concat(boundaries, readers, puts), f) || isAppend(f)
+	}
+	return isFunction(f)
 }
 
 // writeWordsHelp shows the sections of words, which depend on roles that are still open.
@@ -358,154 +398,74 @@ func (d *draft) writeWordsHelp() {
 	d.writeSection(inOperations, "", nil)
 }
 
-// isFunction reports whether some model or workload check has a function.
-func isFunction(name string) bool {
-	if slices.Contains(boundaries, name) || slices.Contains(readers, name) || slices.Contains([]string{"transfer", "broadcast", "echo", "drain"}, name) {
-		return true
-	}
-	return slices.ContainsFunc(model.Names(), func(modelName string) bool {
-		m, err := model.New(modelName, model.Options{})
-		if err != nil || m.Shape() == model.Revisions {
-			return false
-		}
-		_, err = m.Decode(&history.Operation{F: name, Status: history.Fail})
-		return err == nil || !strings.Contains(err.Error(), "unknown function")
-	})
-}
-
 func (d *draft) writeEvents() {
 	var lines []line
 	for _, word := range d.events {
-		lines = append(lines, line{left: word, right: cmp.Or(d.eventMeaning(history.String(word)), unanswered)})
-		if _, isMapped := d.opts.Mapping.lookup(inEvents, word); !isMapped && (word == "true" || word == "false") {
-			lines[len(lines)-1].right = unanswered
+		meaning := d.eventMeaning(history.String(word))
+		_, isMapped := d.opts.Mapping.lookup(inEvents, word)
+		// In Jepsen's events, fail has a meaning.
+		hasTwoMeanings := word == "true" || word == "false" || word == "fail" && !slices.Contains(d.events, "invoke")
+		if meaning == "" || !isMapped && hasTwoMeanings {
+			d.blocked = d.blocked || word != "fail"
+			meaning = unanswered
 		}
+		lines = append(lines, line{left: word, right: meaning})
 	}
 	d.writeWords(inEvents, "call, return, or a return with an outcome: ok, fail (no effect) or unknown; or skip.", lines)
 }
 
-// writeOutcomes lists the statuses and errors, and the values that may be such.
+// writeOutcomes lists the statuses and errors that have no single meaning.
 func (d *draft) writeOutcomes() {
 	help := "ok, fail (no effect), unknown, not-found, refused (a condition did not hold), value (no outcome), or skip. * stands for any text."
 	for _, col := range d.columns {
 		var lines []line
-		for _, text := range d.outcomeTexts(col) {
-			lines = append(lines, d.outcomeLine(col, text))
+		if col.role != noRole || slices.Contains(d.openFields, col) {
+			for _, word := range col.openWords {
+				lines = append(lines, line{left: word, right: unanswered})
+				// A flag can answer for the words with two meanings.
+				hasFlag := senseOfStatus(history.String(word), history.String("*")) >= saysFail && (col.role == roleStatus || col.role == roleError)
+				d.blocked = d.blocked || col.role != noRole && !hasFlag
+			}
 		}
-		if len(lines) > 0 || slices.Contains(d.outcomeFields, col.name) {
+		if len(lines) > 0 || col.hasOutcomes {
 			d.writeWords(inOutcomes+col.name, help, lines)
 			help = ""
 		}
 	}
 }
 
-// outcomeTexts returns the values of a column that may be outcomes, and that the
-// mapping lacks. The key in a text becomes a *.
-func (d *draft) outcomeTexts(col *column) words {
-	var texts words
-	if d.question != nil && d.question.field == col.name {
-		texts = slices.Clone(d.question.values)
-	}
-	interpret := d.ignored.fields[col.label].interpret
-	for i, v := range d.valuesOf(col) {
-		op, r := &d.ops[i], &d.records[i]
-		_, isStatus := statuses[canonical(textOf(v))]
-		switch {
-		case r.jepsen && op.Hint == history.NoHint || op.Defined || r.returnLine == 0 || d.opts.Mapping.meaningOf(col.name, v) != "":
-			continue
-		case col.role == roleStatus && (textOf(v) != "" || strings.Contains(d.cause, "has no status")):
-		case col.role == roleError && !isNoError(v):
-		case col.role == roleEnd && strings.Contains(d.cause, endsEarly) && v.Kind() == history.KindInt && op.ReturnTime <= 0: // it stands for no end
-		case col.role == roleEnd && d.blamesEnd() && v.Kind() == history.KindString && strings.Contains(d.cause, opfield.Short(v)):
-		case col.role == roleOutput && isStatus && strings.Contains(d.cause, "looks like a status") && !isReader(r.cells[roleOp]):
-		case d.isUnused(col) && interpret != nil && !v.IsNil() && interpret(v, op.Key) != silent && op.Hint != history.NoHint:
-		default:
-			continue
-		}
-		texts.add(replaceKey(textOf(v), textOf(op.Key), "*"))
-	}
-	return texts
-}
-
-// outcomeLine fills in only what the reader knows anyway.
-func (d *draft) outcomeLine(col *column, text string) line {
-	l, v := line{left: text, right: unanswered}, history.String(text)
-	status, isStatus := statusOf(v)
-	switch s := signalOf(v, history.Nil); {
-	case s == absent || s == refused:
-	case col.role == roleStatus && d.isInQuestion(col, text):
-		// A meaning that the draft filled in would override the answer under [readings].
-	case col.role == roleStatus && isStatus && s != negative:
-		l.right = strings.Replace(status.String(), "info", "unknown", 1)
-	case col.role == roleError && isRolledBack(v):
-		l.right, l.inactive = "fail", true
-	case col.role == roleError && isUnreached(canonical(text)) && !d.isAskedAbout(text):
-		l.right, l.inactive = "unknown", true // unless a status says more
-	}
-	return l
-}
-
-// isInQuestion reports whether the cause asks what a call with this status meant.
-func (d *draft) isInQuestion(col *column, status string) bool {
-	asked := map[history.Hint]bool{
-		history.HintAbsent:  strings.Contains(d.cause, "not-found="),
-		history.HintRefused: strings.Contains(d.cause, "refusals="),
-	}
-	for i, v := range d.valuesOf(col) {
-		// Beside an error text, the question is about that text.
-		if asked[d.ops[i].Hint] && textOf(v) == status && isNoError(d.records[i].cells[roleError]) {
-			return true
+// writeReadings asks each question that a check may raise once the draft is filled in.
+// To ask only then would take the user another round.
+func (d *draft) writeReadings() {
+	var results []*column
+	for _, col := range d.columns {
+		if col.role == roleOutput || col.role == roleValue || slices.Contains(d.openFields, col) && !d.isProbablyNoResult(col) {
+			results = append(results, col)
 		}
 	}
-	return false
-}
+	updatesReturn := slices.ContainsFunc(results, func(col *column) bool { return col.inUpdates })
+	mayAdd := d.column[roleOp] == "" || d.hasFunction(func(f string) bool { return isAddition(f) || !isFunction(f) })
+	mayCount := mayAdd && (d.modelName == "" || strings.HasSuffix(d.modelName, "counter"))
+	hasLoneAmounts := d.oneValue() && d.hasFunction(func(f string) bool {
+		hasAmount := func(op history.Operation) bool { return op.F == f && op.Input.Kind() == history.KindInt }
+		return (isAddition(f) && f != "add" || !isFunction(f)) && slices.ContainsFunc(d.ops, hasAmount)
+	})
 
-// isAskedAbout reports whether an error text may be why the input was refused.
-func (d *draft) isAskedAbout(text string) bool {
-	return strings.Contains(d.cause, "error-fields=") || strings.Contains(d.cause, "but the error is") && text != ""
-}
-
-var readingFlag = regexp.MustCompile(`--reading ([a-z=,-]+)`)
-
-// writeReadings opens the questions that the cause names, and with asksStart also
-// the one about the initial state.
-func (d *draft) writeReadings(asksStart bool) {
-	var asked words
-	finding, _, _ := strings.Cut(d.cause, "\n") // further lines are advice
-	if d.asksEncoding() {                       // the setting answers it
-		finding = ""
-	}
-	for _, flag := range readingFlag.FindAllStringSubmatch(finding, -1) {
-		for answer := range strings.SplitSeq(flag[1], ",") {
-			name, _, _ := strings.Cut(answer, "=")
-			asked.add(name)
-		}
-	}
 	var lines []line
-	for _, question := range history.Questions() {
-		if name, answers, _ := strings.Cut(question, "="); slices.Contains(asked, name) {
-			lines = append(lines, readingLine(name, answers))
+	ask := func(question string, isRaised bool, comment string) {
+		if isRaised && d.opts.Readings.Answer(question) == "" {
+			lines = append(lines, line{left: question, right: unanswered, comment: comment})
 		}
 	}
-	d.blankReadings = len(lines)
-	if asksStart && !slices.Contains(asked, "initial") {
-		lines = append(lines, readingLine("initial", ""))
-		d.blanks-- // this line alone is no reason for a draft
-	}
+	ask("results", updatesReturn, "what an update returns: outcome (whether it took effect), previous (value), token, or ignored")
+	ask("add-results", mayCount && (updatesReturn || hasLoneAmounts), "what an addition to a counter returns: new, old, unit (its only value is the new one), or ignored")
+	ask("replies", slices.ContainsFunc(results, func(col *column) bool { return col.printsReplies }), "decoded, if results such as (nil) or b'v' are printed replies; or literal")
+	ask("initial", true, "empty if the store was new; inferred if it was in use; distinct if it held no value that the history writes")
 	d.writeSection(inReadings, "The answers of tenet history check --reading, for the whole history.", lines)
 }
 
-func readingLine(name, answers string) line {
-	if name == "initial" {
-		answers = "empty|inferred if the store was in use|distinct if it held no value that the history writes"
-	}
-	return line{left: name, right: unanswered, comment: strings.ReplaceAll(answers, "|", ", ")}
-}
-
-// lacksStart reports whether the user has not said how the store began. Whether that matters
-// shows only in a check, and to ask then would take a second round.
-func (d *draft) lacksStart() bool {
-	_, isMapped := d.given.lookup(inReadings, "initial")
-	_, isSettled := d.readings.Answer("initial")
-	return !isMapped && !isSettled
+// isProbablyNoResult reports whether an open field has a value in each record, and the
+// input still lacks a time or the operation. It only saves the user a line.
+func (d *draft) isProbablyNoResult(col *column) bool {
+	return col.isNamedLikeOutcome || col.filledRows == d.rows && col.usual != roleOutput && (d.lacksTime() || d.column[roleOp] == "")
 }

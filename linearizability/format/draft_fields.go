@@ -3,7 +3,6 @@ package format
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
@@ -26,6 +25,10 @@ func (d *draft) writeFields() {
 	var others []string
 	for _, col := range d.columns {
 		l, isShown := d.fieldLine(col)
+		if isShown && !l.inactive && l.right == unanswered {
+			d.openFields = append(d.openFields, col)
+			d.blocked = d.blocked || d.needsAnswer(col)
+		}
 		switch {
 		case !isShown:
 		case d.isEssential(col, l):
@@ -48,11 +51,16 @@ func (d *draft) writeFields() {
 	}
 }
 
+// needsAnswer reports whether the reader refuses the input while a field is open.
+func (d *draft) needsAnswer(col *column) bool {
+	mayBeMissing := d.lacksTime() && !d.hasEvents || d.lacksPairing() || d.needsPattern || d.lacksResults() && d.mayHaveResults()
+	return d.needsRole(col.root()) || d.isBlamed(col.root()) || d.needsParts && col.isInValue() || isSplitTime(col.root()) || mayBeMissing
+}
+
 // isEssential reports whether the line of a column is shown however long the draft is.
 func (d *draft) isEssential(col *column, l line) bool {
 	_, isMapped := d.opts.Mapping.lookup(inFields, col.name)
-	isAsked := d.question != nil && d.question.field == col.name
-	return isMapped || isAsked || col.role != noRole || l.right != unanswered && l.right != noMeaning
+	return isMapped || col.role != noRole || l.right != unanswered && l.right != noMeaning
 }
 
 // proposeStructure finds what the reader must know before it sees any call: where
@@ -115,20 +123,6 @@ func recordsLine(col *column) line {
 
 func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 	l = line{left: col.name, right: unanswered, comment: samplesOf(col)}
-	var roleDoubts, likely words
-	for _, doubt := range d.doubts {
-		if doubt.column != col || doubt.values != nil {
-			continue
-		}
-		roleDoubts.add(doubt.meaning)
-		// A role that could only overturn one verdict has no support until it has done so.
-		if doubt.overturns == anyVerdict || d.question != nil && d.question.field == col.name {
-			likely.add(doubt.meaning)
-		}
-	}
-	if len(likely) > 0 {
-		l.comment = "perhaps " + strings.Join(likely, " or ") + "; " + l.comment
-	}
 	if col.parent != nil && isSplitTime(col.parent) {
 		l.comment = "perhaps " + roles[col.parent.role].name + " and a unit: s, ms, us or ns; " + l.comment
 	}
@@ -143,10 +137,8 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 		return proposedLine(col, l, stated), true
 	case isMapped && col.meaning != "":
 		l.right = stated
-		mayPair := stated == noMeaning && d.doubtsRoles && d.lacksPairing()
-		// While the whole has a role, an answer about a part would have no effect.
-		hidesPart := col.role >= roleValue && col.role <= roleNew && d.hasOpenPart(col)
-		if d.isBlamed(col) || mayPair || hidesPart {
+		mayPair := stated == noMeaning && d.lacksPairing()
+		if d.isBlamed(col) || mayPair {
 			l.right, l.comment = unanswered, "was "+stated+"; "+l.comment
 		}
 		return l, true
@@ -154,14 +146,13 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 		return l, false
 	case d.column[roleOp] == "" && col.isInRecords(): // the next draft has them, without positions
 		return l, false
-	case col.hidden && d.mayBeAccessSet(col.parent) && len(roleDoubts) == 0: // it may be a key
+	case col.hidden && d.mayBeAccessSet(col.parent): // it may be a key
 		l.inactive = true
 	case d.mayBeAccessSet(col):
 		l.comment = "reads or writes if it has the keys and values of a transaction, or -; " + l.comment
 	case col.holdsRecords:
 		l.comment = aboutRecords
-	case len(roleDoubts) > 0:
-	case col.role != noRole && (d.contested[col.role] || d.isBlamed(col)):
+	case col.role != noRole && d.isBlamed(col) && !isSplitTime(col):
 		l.comment = "perhaps " + roles[col.role].name + "; " + l.comment
 	case d.lacksTime() && d.isStrayOperand(col.role): // from and to may be the times
 	case col.role != noRole:
@@ -228,8 +219,11 @@ func hasUsualPart(col *column) bool {
 
 // lacksPairing reports whether no field says to which call a return belongs.
 func (d *draft) lacksPairing() bool {
-	return d.hasEvents && d.column[roleClient] == "" && d.column[roleID] == "" && !d.pairsByID
+	return d.hasEvents && d.column[roleClient] == "" && d.column[roleID] == ""
 }
+
+// isInValue reports whether a column is a part of a field that is read as a whole.
+func (col *column) isInValue() bool { return col.hidden && col.root().role != noRole }
 
 func (col *column) root() *column {
 	for col.parent != nil && col.hidden {
@@ -239,20 +233,21 @@ func (col *column) root() *column {
 }
 
 // hasOpenPart reports whether the draft asks about the parts of a field with a role:
-// one is in doubt, or is named like a role that no field has.
+// one may be the key, the value or the outcome.
 func (d *draft) hasOpenPart(col *column) bool {
 	if isSplitTime(col) {
 		return true
 	}
 	if d.column[roleOp] == "" && col.parts != nil && len(col.samples) > 0 && col.samples[0].Kind() == history.KindMap {
-		return true // without operations, there are no doubts
+		return true // a part may be the operation
 	}
-	if d.mayHoldKey(col) {
+	if d.mayHoldKey(col) || d.needsParts && col.role >= roleValue && col.role <= roleOutput && col.parts != nil {
 		return true
 	}
 	for _, part := range col.parts {
 		lacksRole := (part.usual == roleOp || part.usual == roleKey) && d.column[part.usual] == ""
-		if lacksRole || slices.ContainsFunc(d.doubts, func(doubt doubt) bool { return doubt.column == part }) || d.hasOpenPart(part) {
+		isEnvelope := part.usual == roleValue || part.isNamedLikeOutcome
+		if lacksRole || isEnvelope || d.hasOpenPart(part) {
 			return true
 		}
 	}
@@ -265,28 +260,19 @@ func (d *draft) mayHoldKey(col *column) bool {
 	if col.role != roleInput || d.column[roleKey] != "" {
 		return false
 	}
-	return slices.ContainsFunc(d.records, func(r record) bool {
-		arguments := r.cells[roleInput]
-		isList := arguments.Kind() == history.KindList && !opfield.IsTransaction(arguments)
-		return isList && (arguments.Len() == 1 || arguments.Len() > 1 && isReader(r.cells[roleOp]))
-	})
+	for i, arguments := range d.records.filled(roleInput) {
+		isList := arguments.Kind() == history.KindList && !opfield.IsTransaction(*arguments)
+		if isList && (arguments.Len() == 1 || arguments.Len() > 1 && isReader(d.records.cell(i, roleOp))) {
+			return true
+		}
+	}
+	return false
 }
 
-// isBlamed reports whether the cause is about a value of the column, or proposes to
-// choose another field for its role.
+// isBlamed reports whether the reader has refused a value of the column, or another
+// column has a usual name of the same role.
 func (d *draft) isBlamed(col *column) bool {
-	// If a role was missing, the draft itself has found its field.
-	if col.role == noRole || d.question != nil || strings.Contains(d.cause, noFieldFor) {
-		return false
-	}
-	if d.doubtsRoles && strings.Contains(d.cause, endsEarly) {
-		return isTime(col.role)
-	}
-	if d.doubtsRoles {
-		return col.role >= roleKey && col.role <= roleNew
-	}
-	hasWrongValue := strings.Contains(d.cause, strconv.Quote(col.title)+" is ") && col.role != roleOp
-	return hasWrongValue || strings.Contains(d.cause, "--field "+roles[col.role].name+"=")
+	return col.role != noRole && (d.blamed[col.role] || d.contested[col.role])
 }
 
 // isNamedLikeRole reports whether an unused field is the only one with the name of a
@@ -299,20 +285,15 @@ func (d *draft) isNamedLikeRole(col *column) bool {
 	return r != noRole && d.column[r] == "" && !d.isStrayOperand(r) && !mayBeResult && !slices.ContainsFunc(d.columns, isRival)
 }
 
-// roleInEffect returns the meaning that the reader gives an unused field anyway, or a ?.
+// roleInEffect returns the meaning that the reader gives a field without a role anyway, or a ?.
 func (d *draft) roleInEffect(col *column) string {
 	switch {
-	case d.usesDuration() && d.column[roleDuration] == "" && col.label == d.ignored.duration:
-		return roles[roleDuration].name
-	case d.hasEvents && col.parent == nil && slices.Contains(idNames, canonical(col.leaf)) && d.pairsByID:
-		return roles[roleID].name
 	case d.isStrayOperand(col.usual), d.isNamedLikeRole(col), col.usual == roleStatus && col.parent != nil:
-	case slices.Contains(d.outcomeFields, col.name), col.name == logLine, col.leaf == doubtField, col.name == "index" && d.hasEvents:
+	case col.hasOutcomes, col.name == logLine, col.leaf == hintField:
 		return noMeaning
 	case d.lacksPairing(): // even a field such as node may be the client
-	case d.isExempt(col) && !d.lacksTime() && !strings.Contains(d.cause, "--field") && !strings.Contains(d.cause, "the role id"):
-		return noMeaning
-	case d.isExempt(col) && d.question != nil:
+	case d.lacksTime() && slices.Contains(idNames, canonical(col.leaf)): // the records may be events
+	case d.describesRecord(col):
 		return noMeaning
 	}
 	return unanswered
@@ -324,10 +305,7 @@ func (d *draft) isStrayOperand(r role) bool {
 	return (r == roleOld || r == roleNew) && !slices.ContainsFunc(d.ops, func(op history.Operation) bool { return isCAS(op.F) })
 }
 
-func isNoStatus(v history.Value) bool {
-	_, isStatus := statusOf(v)
-	return !isStatus
-}
+func isNoStatus(v history.Value) bool { return senseOfStatus(v, history.Nil) == unlisted }
 
 // samplesOf lists all values of a column if they are a few short words, since these
 // may need lines of their own. Otherwise it gives examples.

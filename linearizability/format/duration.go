@@ -14,39 +14,26 @@ import (
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
-// durationUnit reports whether a field holds the duration of a call, and returns
-// the unit in a name such as latency_ms.
-func durationUnit(name string) (unit int64, isDuration bool) {
-	for _, usual := range []string{"duration", "latency", "elapsed", "took"} {
-		suffix, found := strings.CutPrefix(canonical(name), usual)
-		if unit, known := timeUnits[suffix]; found && known {
-			return unit, true
-		}
-	}
-	return 0, false
-}
-
 // usesDuration reports whether a duration stands for the end or the start of each call.
 func (c *calls) usesDuration() bool {
-	lacksTime := c.column[roleEnd] == "" || c.column[roleStart] == "" && c.column[roleDuration] != ""
-	return lacksTime && !c.hasEvents && !c.isTimeless() && (c.column[roleDuration] != "" || !c.ignored.duration.IsNil())
+	lacksTime := c.column[roleEnd] == "" || c.column[roleStart] == ""
+	return lacksTime && c.column[roleDuration] != "" && !c.hasEvents && !c.isTimeless()
 }
 
 // durationOf returns the duration of a call in nanoseconds. Its other time is known,
 // and from the given clock. Units are never guessed, since a wrong one would change
 // which calls overlap.
 func (c *calls) durationOf(duration history.Value, known int64, clock *opfield.Clock) (_ int64, wrong string) {
-	name, unit := c.ignored.duration, c.ignored.durationUnit
-	if c.column[roleDuration] != "" {
-		name, unit = history.String(c.column[roleDuration]), c.unit[roleDuration]
-	}
+	name, unit := history.String(c.column[roleDuration]), c.unit[roleDuration]
 	if !clock.HasUnit() {
+		c.need("time-format")
 		return 0, fmt.Sprintf("%q has no unit, so %s cannot be added to it: expected a unit, such as --time-format ms", cmp.Or(c.column[roleStart], c.column[roleEnd]), name)
 	}
 	text, _ := duration.Text()
 	nanos, err := strconv.ParseFloat(cmp.Or(text, duration.String()), 64)
 	if err == nil {
 		if unit = cmp.Or(unit, int64(table.Unit(c.opts.TimeFormat))); unit == 0 {
+			c.blame(roleDuration)
 			return 0, fmt.Sprintf("%s has no unit: expected a name such as duration_ms, or values such as 1.5ms", name)
 		}
 		nanos *= float64(unit)
@@ -67,10 +54,11 @@ func (c *calls) resolution(clock *opfield.Clock) int64 {
 		role = roleEnd
 	}
 	digits, repeats := 0, false
-	for i := range c.records {
-		at := c.records[i].cells[role]
-		digits = max(digits, fractionDigits(at))
-		repeats = repeats || i > 0 && at == c.records[i-1].cells[role]
+	previous := history.Nil
+	for _, at := range c.records.filled(role) {
+		digits = max(digits, fractionDigits(*at))
+		repeats = repeats || *at == previous
+		previous = *at
 	}
 	resolution := clock.Unit
 	if strings.HasPrefix(clock.Kind(), "dates") {

@@ -105,17 +105,14 @@ func (e *etcdReader) read(ctx context.Context, r io.Reader, name string) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		line, err := d.NextLine()
+		v, err := d.Decode()
 		if errors.Is(err, io.EOF) {
 			return nil
-		}
-		var v history.Value
-		if err == nil {
-			v, err = d.Decode()
 		}
 		if err != nil {
 			return explain(name, err)
 		}
+		line := d.Line()
 		e.line = line
 		op, err := e.operation(v)
 		if err != nil {

@@ -3,6 +3,8 @@ package format
 import (
 	"fmt"
 	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/history"
 )
 
 // Format is the name of a format.
@@ -92,6 +94,14 @@ func (f Format) StartsEmpty() bool {
 	default:
 		return false
 	}
+}
+
+// Missing returns what a missing key may read as, besides nil, in the tool that writes the format.
+func (f Format) Missing() history.Value {
+	if f == KVLog {
+		return emptyText
+	}
+	return history.Nil
 }
 
 // Formats returns all formats.

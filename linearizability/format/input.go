@@ -7,12 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
-// peekSize is the largest number of bytes that are read to detect the format.
+// peekSize is the number of bytes that are read to detect the format, unless the first
+// record is longer.
 const peekSize = 64 << 10
 
 // source counts the bytes of a reader, and fails when its context ends.
@@ -63,6 +65,20 @@ func (p *peeker) more() bool {
 	return false
 }
 
+// grow reads until it has twice as many bytes, if the buffer is full. It returns false if
+// the buffer is not, or has more than limit bytes.
+func (p *peeker) grow(limit int) bool {
+	if len(p.peeked) < cap(p.peeked) || len(p.peeked) > limit {
+		return false
+	}
+	p.peeked = slices.Grow(p.peeked, len(p.peeked))
+	// A stream may have no more to give after its first record.
+	for known := len(p.peeked); p.more() && bytes.IndexByte(p.peeked[known:], '\n') < 0; {
+		known = len(p.peeked)
+	}
+	return true
+}
+
 // atLeast reports whether at least n bytes can be read ahead.
 func (p *peeker) atLeast(n int) bool {
 	for len(p.peeked) < n && p.more() {
@@ -111,14 +127,8 @@ func open(src io.Reader, name string, opts *Options) (Format, io.Reader, error) 
 		}
 		p = &peeker{r: unzipped}
 	}
-	switch {
-	case p.atLeast(3) && bytes.HasPrefix(p.peeked, []byte("\xef\xbb\xbf")):
-		p.peeked = p.peeked[3:]
-	case p.atLeast(2) && (p.peeked[0] == 0xfe && p.peeked[1] == 0xff || p.peeked[0] == 0xff && p.peeked[1] == 0xfe):
-		p = &peeker{r: table.Decode(p.rest())}
-	case p.atLeast(4) && (p.peeked[0] == 0) != (p.peeked[1] == 0) && (p.peeked[2] == 0) != (p.peeked[3] == 0):
-		p = &peeker{r: table.Decode(p.rest())} // UTF-16 without a mark
-	case bytes.HasPrefix(p.peeked, []byte("JEPS")) && p.atLeast(7) && bytes.HasPrefix(p.peeked, []byte("JEPSEN\x00")):
+	p = &peeker{r: table.Decode(p.rest())}
+	if p.atLeast(1) && p.peeked[0] == 'J' && p.atLeast(7) && bytes.HasPrefix(p.peeked, []byte("JEPSEN\x00")) {
 		return "", nil, fail(name, 0, binaryJepsen)
 	}
 	if format != "" {
@@ -128,7 +138,8 @@ func open(src io.Reader, name string, opts *Options) (Format, io.Reader, error) 
 		return format, p.rest(), nil
 	}
 	format, certain := detect(p.peeked, name, opts.Fields)
-	for !certain && p.more() {
+	// Only a whole record shows whether it is an event or a call.
+	for !certain && (p.more() || isJepsen(format) && p.grow(opts.limits().Form)) {
 		format, certain = detect(p.peeked, name, opts.Fields)
 	}
 	if p.err != nil && p.err != io.EOF { //nolint:errorlint // an error that wraps io.EOF is a failure, not the end
@@ -151,8 +162,8 @@ func readError(name string, err error) error {
 	if errors.As(err, &flaw) {
 		return err
 	}
-	if errors.Is(err, table.ErrTruncated) {
-		return fail(name, 0, table.ErrTruncated.Error()+": expected a complete file")
+	if errors.Is(err, table.ErrInvalidUTF16) {
+		return fail(name, 0, table.ErrInvalidUTF16.Error())
 	}
 	return fmt.Errorf("%s: reading: %w", name, err)
 }

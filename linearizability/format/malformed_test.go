@@ -9,6 +9,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/linearizability/format"
@@ -58,8 +59,8 @@ func TestMalformedInput(t *testing.T) {
 		{format.JepsenEDN, "{:type :invoke :process 0}", 1, "invocation without a function"},
 		{format.JepsenEDN, ednInvoke + "{:type :ok :f :read}", 2, "a history names a process in each event or in none"},
 		{format.JepsenEDN, "{:type :info :f :start :process :nemesis}", 1, "all 1 events are of a nemesis"},
-		{format.JepsenJSON, jsonRead + `{"type":"ok"`, 2, "expected a key or the closing }"},
-		{format.JepsenJSON, jsonRead + "{\"type\":\n\"okay\"}", 3, `as "type", found "okay"`},
+		{format.JepsenJSON, jsonRead + `{"type":"ok"`, 2, "the input ends, expected the rest of a JSON value"},
+		{format.JepsenJSON, jsonRead + "{\"type\":\n\"okay\"}", 3, `not the string "okay" as "type"`},
 		{format.JepsenJSON, jsonRead + `{"type":1}`, 2, `not the integer 1 as "type"`},
 		{format.JepsenJSON, `{"f":"read","process":0}`, 1, `expected the key "type"`},
 		{format.JepsenJSON, `{"type":"invoke","f":3,"process":0}`, 1, `not the integer 3 as "f"`},
@@ -68,21 +69,21 @@ func TestMalformedInput(t *testing.T) {
 		{format.JepsenJSON, `{"type":"invoke","type":"ok"}`, 1, `found "type" twice`},
 		{format.JepsenJSON, `{"type":"invoke","f":"a","process":0,"x":1,"y":2,"x":3}`, 1, `found "x" twice`},
 		{format.JepsenJSON, `{"type":"invoke","f":"a","process":0,"value":{"1":1,"1":2}}`, 1, "expected different keys in an object, found 1 twice"},
-		{format.JepsenJSON, "[" + jsonRead + jsonOK + "]", 2, "expected a comma or the closing ] after an operation"},
-		{format.JepsenJSON, "[" + jsonRead + ",", 2, "expected an operation or the closing ]"},
-		{format.JepsenJSON, "[" + jsonRead + ",]", 2, "expected an operation such as"},
+		{format.JepsenJSON, "[" + jsonRead + jsonOK + "]", 2, "column 1: expected JSON"},
+		{format.JepsenJSON, "[" + jsonRead + ",", 2, "the input ends"},
+		{format.JepsenJSON, "[" + jsonRead + ",]", 2, "column 1: expected JSON"},
 		{format.JepsenJSON, "[" + jsonRead + "]\n1", 3, "expected the end of the input"},
-		{format.JepsenJSON, `{"type":"invoke","f":"a","value":[1 2]}`, 1, "expected a comma or the closing ] of an array"},
-		{format.JepsenJSON, `{"type":"invoke","f":"a","value":[1,]}`, 1, "expected a value, found ']'"},
-		{format.JepsenJSON, `{"type":"invoke","f":"a","value":nul}`, 1, `expected a value, found "nul"`},
-		{format.JepsenJSON, `{"type":"invoke","f":"a","value":01}`, 1, "without leading zeros"},
-		{format.JepsenJSON, `{"type":"invoke","f":"a","value":+1}`, 1, `found "+1"`},
+		{format.JepsenJSON, `{"type":"invoke","f":"a","value":[1 2]}`, 1, "column 37: expected JSON"},
+		{format.JepsenJSON, `{"type":"invoke","f":"a","value":[1,]}`, 1, "column 36: expected JSON"},
+		{format.JepsenJSON, `{"type":"invoke","f":"a","value":nul}`, 1, "column 37: expected JSON"},
+		{format.JepsenJSON, `{"type":"invoke","f":"a","value":01}`, 1, "column 35: expected JSON"},
+		{format.JepsenJSON, `{"type":"invoke","f":"a","value":+1}`, 1, "column 34: expected JSON"},
 		{format.JepsenJSON, `{"type":"invoke","f":"a","value":"` + "\t" + `"}`, 1, "control character"},
-		{format.JepsenJSON, `{"type":"invoke","f":"a","value":"\x"}`, 1, "expected one of the escapes"},
-		{format.JepsenJSON, `{"type" "invoke"}`, 1, "expected a colon"},
-		{format.JepsenJSON, `{type:"invoke"}`, 1, "a string in double quotes"},
-		{format.JepsenJSON, `{"type":"invoke",}`, 1, "a string in double quotes"},
-		{format.JepsenJSON, jsonRead + "x", 2, `expected an operation such as {"type"`},
+		{format.JepsenJSON, `{"type":"invoke","f":"a","value":"\x"}`, 1, "column 35: expected JSON"},
+		{format.JepsenJSON, `{"type" "invoke"}`, 1, "column 9: expected JSON"},
+		{format.JepsenJSON, `{type:"invoke"}`, 1, "column 3: expected JSON"},
+		{format.JepsenJSON, `{"type":"invoke",}`, 1, "column 17: expected JSON"},
+		{format.JepsenJSON, jsonRead + "x", 2, "column 1: expected JSON"},
 		{format.JepsenLog, logRead + "INFO  jepsen.util - 0\t:done\t:read\t1\n", 2, `found ":done"`},
 		{format.JepsenLog, logRead + "INFO  jepsen.util - 0\t:ok\t:cas\t[2", 2, "expected a value or the closing ]"},
 		{format.JepsenLog, logRead + "0\t:ok\t:read\t", 2, "expected a value after the function :read"},
@@ -102,8 +103,8 @@ func TestMalformedInput(t *testing.T) {
 		_, _, err := format.Read(context.Background(), strings.NewReader(c.text), "file", format.Options{Format: c.format})
 		var flaw *history.Error
 		require.ErrorAs(t, err, &flaw, c.text)
-		require.Contains(t, flaw.Msg, c.msg, c.text)
-		require.Equal(t, c.line, flaw.Line, "%s: %s", c.text, flaw.Msg)
+		assert.Contains(t, flaw.Msg, c.msg, c.text)
+		assert.Equal(t, c.line, flaw.Line, "%s: %s", c.text, flaw.Msg)
 		require.Equal(t, "file", flaw.Name)
 	}
 }

@@ -36,9 +36,6 @@ import (
 // [docs/reference/history-formats.md]: https://github.com/tenet-go/tenet/blob/main/docs/reference/history-formats.md#mappings
 type Mapping struct {
 	sections map[string][]mappingLine
-	// putsOnly keeps the versions of reads out of a reading that Review tries. It
-	// has only guessed what they mean.
-	putsOnly bool
 }
 
 // mappingLine is a line of a mapping.
@@ -321,7 +318,6 @@ func (m *Mapping) describesRecords() bool {
 func (m *Mapping) with(section, left, right string) *Mapping {
 	changed := &Mapping{sections: map[string][]mappingLine{}}
 	if m != nil {
-		changed.putsOnly = m.putsOnly
 		maps.Copy(changed.sections, m.sections)
 	}
 	others := slices.DeleteFunc(slices.Clone(changed.sections[section]), func(e mappingLine) bool { return e.left == left })
@@ -336,16 +332,15 @@ func (m *Mapping) applySettings(o *Options) {
 	if order := m.setting("order"); order != unordered {
 		o.Order = cmp.Or(o.Order, Order(order))
 	}
+	for _, e := range m.entries(inReadings) {
+		o.Readings = o.Readings.Or(history.Readings(e.left + "=" + e.right))
+	}
 }
 
-// blameFormat adds to an error in the first line that the mapping has chosen the format.
-// The mapping may have been drafted for a file of another one.
+// blameFormat adds to an error before the first record that the mapping has chosen the
+// format. The mapping may have been drafted for a file of another one.
 func (m *Mapping) blameFormat(format Format, err error) error {
-	flaw, ok := errors.AsType[*history.Error](err)
-	if !ok || flaw.Line != 1 || m.setting("format") != string(format) {
-		return err
-	}
-	if !strings.HasPrefix(flaw.Msg, "column ") { // the position of a syntax error
+	if _, isFlaw := errors.AsType[*history.Error](err); !isFlaw || m.setting("format") != string(format) {
 		return err
 	}
 	return fmt.Errorf("%w; the mapping says format = %s: remove that line if this file has another format", err, format)
@@ -361,11 +356,14 @@ func (m *Mapping) finish(h *history.History, info *Info) {
 	if m.setting(prioritySetting) != "" {
 		h.Assume(0, "the greatest value is served first, so the output shows all values negated (priority = greatest)")
 	}
-	var readings []string
-	for _, e := range m.entries(inReadings) {
-		readings = append(readings, e.left+"="+e.right)
-	}
-	h.Readings = history.Readings(strings.Join(readings, ","))
+}
+
+// skipEmptyReads removes the reads that found nothing.
+func skipEmptyReads(h *history.History) {
+	h.Operations = slices.DeleteFunc(h.Operations, func(op history.Operation) bool {
+		return isSuccessfulRead(&op) && (op.Output.IsNil() || op.Output == emptyText)
+	})
+	h.Assume(0, "values may expire at any time, so reads that found nothing are not checked")
 }
 
 // decode applies the mapping's encoding to the results of single reads.

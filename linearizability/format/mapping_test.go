@@ -3,7 +3,6 @@ package format_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -12,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/linearizability"
-	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -21,7 +19,7 @@ import (
 // The commands' tests have the cases of drafts and mappings, in
 // cmd/tenet/testdata/histories.
 
-func ExampleReview() {
+func ExampleDraft() {
 	const calls = `client,op,amount,result,start,end
 1,incr,1,,10,20
 2,incr,3,,30,40
@@ -32,28 +30,19 @@ func ExampleReview() {
 		h, _, err := format.Read(ctx, strings.NewReader(calls), "calls.csv", o)
 		return h, err
 	}
-	counter, _ := model.New("counter", model.Options{Init: history.Int(0), HasInit: true})
-	check := func(h *history.History) (engine.Outcome, error) {
-		v, err := linearizability.Check(ctx, counter, h, linearizability.Options{})
-		if err != nil {
-			return engine.Undecided, err
-		}
-		return v.Outcome, nil
-	}
+	_, err := read(format.Options{})
+	fmt.Println(err)
 
-	h, _ := read(format.Options{})
-	verdict, _ := check(h)
-	question := format.Review(format.Options{}, verdict, read, check)
-	fmt.Println(question)
-
-	draft := format.Draft(format.Options{}, read, question)
-	answers := strings.NewReplacer("amount = ?", "amount = input", "initial = ?", "initial = empty")
+	draft := format.Draft(format.Options{}, read, "counter")
+	answers := strings.NewReplacer("amount = ?", "amount = input", "initial = ?", "initial = empty", "results = ?", "results = ignored")
 	mapping, _ := format.ParseMapping([]byte(answers.Replace(draft)), "calls.map")
-	h, _ = read(format.Options{Mapping: mapping})
-	fmt.Println(check(h))
+	h, _ := read(format.Options{Mapping: mapping})
+	counter, _ := model.New("counter", model.Options{})
+	v, _ := linearizability.Check(ctx, counter, h, linearizability.Options{})
+	fmt.Println(v.Outcome)
 	// Output:
-	// calls.csv: the history is valid, but invalid if the field "amount" is the argument: choose with --field input=amount or --field input=-, or with a --mapping
-	// invalid <nil>
+	// calls.csv: the field "amount" has no role: expected --field ROLE=NAME or a --mapping; if no such field matters, pass --reading fields=ignored
+	// invalid
 }
 
 func TestMappingErrors(t *testing.T) {
@@ -93,7 +82,7 @@ func TestOutcomePatterns(t *testing.T) {
 		"a 1 b2c": history.Fail, "a  bc": history.Fail, "a = #": history.OK, "a 1 b2cd": history.Info, "a bc": history.Info,
 	} {
 		file := "client,op,value,error,start,end\n1,put,1," + text + ",1,2\n"
-		h, _, err := format.Read(t.Context(), strings.NewReader(file), "calls.csv", format.Options{Mapping: m})
+		h, _, err := format.Read(t.Context(), strings.NewReader(file), "calls.csv", format.Options{Mapping: m, Readings: "error-texts=unknown"})
 		require.NoError(t, err)
 		assert.Equal(t, want, h.Operations[0].Status, text)
 	}
@@ -103,7 +92,7 @@ func TestNoDraftForBrokenSyntax(t *testing.T) {
 	read := readerOf([]byte(`{"op":"put","start":1,"end":2} {"op":`))
 	_, err := read(format.Options{})
 	require.Error(t, err)
-	require.Empty(t, format.Draft(format.Options{}, read, err))
+	require.Empty(t, format.Draft(format.Options{}, read, ""))
 }
 
 func readerOf(text []byte) func(format.Options) (*history.History, error) {
@@ -127,13 +116,11 @@ func fuzzMapping(t *testing.T, text []byte) {
 	}
 	read := readerOf(text)
 	for _, opts.Format = range []format.Format{format.CallsCSV, format.CallsJSON, format.CallsEDN, format.CallsLog} {
-		_, _ = read(opts)
-		_ = format.Review(opts, engine.Invalid, read, func(h *history.History) (engine.Outcome, error) {
+		if h, err := read(opts); err == nil {
 			require.NoError(t, h.Validate())
-			return engine.Invalid, nil
-		})
+		}
 		var filled []string
-		for line := range strings.Lines(format.Draft(opts, read, errors.New("refused"))) {
+		for line := range strings.Lines(format.Draft(opts, read, "")) {
 			if !strings.Contains(line, " = ?") {
 				filled = append(filled, line)
 			}

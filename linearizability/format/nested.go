@@ -82,9 +82,9 @@ func (c *calls) nestedRole(col *column) role {
 
 // gatherOthers moves the fields of a record that the mapping does not name into the
 // field otherFields.
-func (c *calls) gatherOthers(record history.Value) history.Value {
+func (c *calls) gatherOthers(record []history.Entry) []history.Entry {
 	var named, others []history.Entry
-	for _, e := range record.Entries() {
+	for _, e := range record {
 		name := textOf(e.Key)
 		if _, hasLine := c.opts.Mapping.lookup(inFields, name); hasLine && name != otherFields || c.opts.Mapping.splits(name) {
 			named = append(named, e)
@@ -92,5 +92,5 @@ func (c *calls) gatherOthers(record history.Value) history.Value {
 			others = append(others, e)
 		}
 	}
-	return history.Map(append(named, history.Entry{Key: history.String(otherFields), Value: history.Map(others...)})...)
+	return append(named, history.Entry{Key: history.String(otherFields), Value: history.Map(others...)})
 }

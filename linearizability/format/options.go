@@ -39,6 +39,9 @@ type Options struct {
 	// Mapping says what the fields and words of the input mean, if it is not nil.
 	// The other options take precedence over it.
 	Mapping *Mapping
+	// Readings has the user's answers, which take precedence over those of the Mapping.
+	// Reading needs some of them, and passes all on in History.Readings.
+	Readings history.Readings
 	// Order selects what determines the order of events.
 	Order Order
 	// TimeFormat is a layout of package time, for dates that are not in a
@@ -68,8 +71,6 @@ type Options struct {
 	// size is the size of the input in bytes, or 0 if it is unknown. It helps to
 	// allocate memory once.
 	size int64
-	// ambiguity, if not nil, receives the choices that a refusal offers.
-	ambiguity *ambiguity
 }
 
 // Order selects the file order or the times as the order of events.

@@ -1,24 +1,33 @@
 package format
 
 import (
-	"cmp"
+	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
-// This file decides what the statuses and error texts of records mean: by the
-// mapping if it has them, and otherwise by what else the input shows.
+// This file decides how the call of a record ended: by the mapping if it has the
+// record's words, and otherwise by the lists of words.go.
 
-// outcomeOrder ranks the meanings, in case two fields of a record have one. The
-// later ones say more.
-var outcomeOrder = []string{"", "fail", "unknown", "refused", "not-found"}
+// statedOutcome is an outcome that a mapping states. If two fields of a record have
+// one, the greater counts, because it says more.
+type statedOutcome uint8
 
-// meaningOf returns what the mapping says about a value of a field, or "".
-func (m *Mapping) meaningOf(field string, v history.Value) string {
-	return m.lineAbout(field, v).right
-}
+const (
+	unstated statedOutcome = iota
+	statedFail
+	statedUnknown
+	statedRefused
+	statedNotFound
+)
+
+var statedOutcomes = map[string]statedOutcome{"fail": statedFail, "unknown": statedUnknown, "refused": statedRefused, "not-found": statedNotFound}
+
+// statusFor has a listed status for each meaning that a mapping can give to one. An
+// error text may then say more, as it may beside the usual words.
+var statusFor = map[string]history.Value{"ok": history.String("ok"), "fail": history.String("aborted"), "unknown": history.String("error")}
 
 // lineAbout returns the line that gives a value of a field its outcome, or an empty one.
 func (m *Mapping) lineAbout(field string, v history.Value) mappingLine {
@@ -39,197 +48,209 @@ func (c *calls) stateOutcome(r *record, row []field) {
 	for _, name := range c.outcomeFields {
 		f := field{column: &column{name: name}, role: noRole, untyped: true} // a missing field matches ""
 		if at := slices.IndexFunc(row, func(f field) bool { return f.name == name }); at >= 0 {
-			f, c.outcomesSeen[name] = row[at], true
+			f = row[at]
+			c.outcomesSeen[name] = true
 		}
 		line := c.opts.Mapping.lineAbout(name, f.value)
-		meaning := line.right
-		c.opts.used.add(inOutcomes+name, line.left, meaning)
-		if meaning == skipped {
-			r.skips = true
-			continue
-		}
-		isCall := c.hasEvents && c.eventMeaning(r.cell(roleEvent)) == "call"
-		if isArgument := f.role == roleValue && !c.hasEvents && !isReader(r.cells[roleOp]); isArgument || isCall {
-			meaning = ""
-		}
-		r.statedOK = r.statedOK || meaning == "ok"
+		c.opts.used.add(inOutcomes+name, line.left, line.right)
+
+		isCall := c.hasEvents && c.eventMeaning(r.cells[roleEvent]) == "call"
+		isArgument := f.role == roleValue && !c.hasEvents && !isReader(r.cells[roleOp])
 		switch {
-		case meaning == "" || meaning == "value":
-			r.literal = r.literal || meaning == "value"
+		case line.right == skipped:
+			r.skips = true
+		case isCall || isArgument:
 			c.set(r, f)
-			continue
-		case meaning == "true" || meaning == "false":
-			f.value, f.untyped = history.Bool(meaning == "true"), false
-			c.set(r, f)
-			continue
-		case f.role == roleStatus && (meaning == "ok" || meaning == "fail" || meaning == "unknown"):
-			// An error text may say more, as it may beside the usual words.
-			f.value = history.String(strings.Replace(meaning, "unknown", "error", 1))
-			c.set(r, f)
-			continue
-		case slices.Index(outcomeOrder, meaning) > slices.Index(outcomeOrder, r.stated):
-			r.stated, r.ifRead = meaning, meaning == "not-found" && (f.role == roleValue || f.role == roleOutput) && isZero(f.typed())
-		}
-		if f.role != noRole { // the column exists, although the cell stays empty
-			f.value = history.Nil
-			c.set(r, f)
+		default:
+			c.setStated(r, f, line.right)
 		}
 	}
 }
 
-// applyStated gives op the outcome that the mapping states.
-func applyStated(op *history.Operation, stated string) {
+// setStated takes a field whose value has a meaning in the mapping, or "".
+func (c *calls) setStated(r *record, f field, meaning string) {
+	r.statedOK = r.statedOK || meaning == "ok"
+	r.literal = r.literal || meaning == "value"
+	status, isStatus := statusFor[meaning]
 	switch {
-	case stated == "unknown" || op.ReturnTime == history.NoTime:
+	case meaning == "" || meaning == "value":
+	case meaning == "true" || meaning == "false":
+		f.value, f.untyped = history.Bool(meaning == "true"), false
+	case f.role == roleStatus && isStatus:
+		f.value = status
+	default:
+		if stated := statedOutcomes[meaning]; stated > r.stated {
+			r.stated = stated
+			r.ifRead = stated == statedNotFound && (f.role == roleValue || f.role == roleOutput) && isZero(f.typed())
+		}
+		f.value = history.Nil // the column exists, although the cell stays empty
+	}
+	c.set(r, f)
+}
+
+// applyStated gives op the outcome that the mapping states.
+func applyStated(op *history.Operation, stated statedOutcome) {
+	notFound := stated == statedNotFound
+	switch {
+	case stated == statedUnknown || op.ReturnTime == history.NoTime:
 		op.Status, op.Output = history.Info, history.Nil
-	case stated == "fail":
+	case stated == statedFail:
 		op.Status = history.Fail
-	case stated == "not-found" && slices.Contains(readers, op.F):
+	case notFound && slices.Contains(readers, op.F):
 		op.Status, op.Output = history.OK, history.Nil
-	case stated == "not-found" && isDelete(op.F) && isZero(op.Input) && !op.Key.IsNil():
+	case notFound && isDelete(op.F) && isZero(op.Input) && !op.Key.IsNil():
 		op.Status, op.F, op.Input, op.Output = history.OK, "get", history.Nil, history.Nil
-	case isConditional(op.F), stated == "not-found" && (isDelete(op.F) || op.F == "contains"):
+	case isConditional(op.F), notFound && (isDelete(op.F) || op.F == "contains"):
 		op.Status, op.Output = history.OK, history.Bool(false)
 	default:
 		op.Status = history.Fail
 	}
 }
 
-func isDelete(f string) bool { return strings.HasPrefix(f, "del") || f == "remove" }
+// wordOfCall identifies a status or an error in calls.senses.
+type wordOfCall struct {
+	role role
+	word history.Value
+}
 
-// unexplained returns the error text or status of a failed call, unless that is
-// known to say nothing about the object.
-func (r *record) unexplained(op *history.Operation) history.Value {
-	status, failure := r.cells[roleStatus], r.cells[roleError]
-	_, isCode := httpStatus(cmp.Or(failure, status))
+// senseOf interprets the status or the error of a record. Most inputs repeat a few.
+func (c *calls) senseOf(r *record, at role) sense {
+	word := r.cells[at]
+	if word.IsNil() {
+		return success
+	}
+	if s, known := c.senses[wordOfCall{at, word}]; known {
+		return s
+	}
+	interpret := senseOfStatus
+	if at == roleError {
+		interpret = senseOfError
+	}
+	key := r.cells[roleKey]
+	s := interpret(word, key)
+	dependsOnKey := replaceKey(textOf(word), textOf(key), "") != textOf(word)
+	if len(c.senses) < maxColumns && !dependsOnKey {
+		c.senses[wordOfCall{at, word}] = s
+	}
+	return s
+}
+
+// setStatus sets the status of op, and returns the cell that says the most about it.
+func (c *calls) setStatus(op *history.Operation, r *record) (telling role, wrong string) {
+	if r.stated != unstated { // see applyStated
+		return noRole, ""
+	}
+	if r.cells[roleStatus] == emptyText {
+		r.cells[roleStatus] = history.Nil
+	}
+	hasStatus := !r.cells[roleStatus].IsNil()
+	status, failure := c.senseOf(r, roleStatus), c.senseOf(r, roleError)
+	if failure == unlisted {
+		failure = c.unlistedErrors
+	}
+
 	switch {
-	case op.Status == history.OK || op.ReturnTime == history.NoTime || r.stated != "" || r.isDefined() || isCode:
-		return history.Nil
-	case isNoError(failure) && canonical(textOf(status)) == "false":
-		return history.Bool(false)
-	case isNoError(failure) || failure.Kind() == history.KindBool:
-		return history.Nil
-	}
-	if text := withoutKey(failure, op.Key); !isUnreached(text) {
-		return history.String(digitRun.ReplaceAllString(text, "0"))
-	}
-	return history.Nil
-}
-
-// isDefined reports whether the record has a status to which no error text can add.
-func (r *record) isDefined() bool {
-	word := canonical(textOf(r.cells[roleStatus]))
-	return r.jepsen || word == "info" || word == "unknown" || word == "timeout" || word == "timedout" || word == "pending"
-}
-
-// doubtTexts hints at the other meaning of each error that is not understood: a
-// read may have found nothing, and a condition may not have held. The input can
-// rule this out in three ways. An unconditional update has the same error, or each
-// call with it took much longer than a successful one. For reads it may also show
-// what finding nothing looks like.
-//
-// None of the three applies to an error that says what it means, such as "key
-// not found" or "mismatch", which already has its hint.
-func (c *calls) doubtTexts(ops []history.Operation) {
-	texts := map[int]history.Value{}
-	for i := range ops {
-		if text := c.records[i].unexplained(&ops[i]); !text.IsNil() {
-			texts[i] = text
+	case status == unlisted:
+		return noRole, c.askOutcome(r, roleStatus, "the status is %s: expected ok, unknown, aborted (no effect) or an HTTP status code, or a --mapping with its meaning")
+	case !hasStatus && op.ReturnTime == history.NoTime: // it has no end
+		return noRole, ""
+	case status == success && failure == success:
+		op.Status = history.OK
+		if !hasStatus && c.saysOK && !r.statedOK {
+			c.askOutcome(r, roleStatus, "%s")
+			return noRole, "the call has no status, but other calls are marked as successful: expected ok, aborted (no effect) or unknown"
 		}
+		return noRole, ""
+	case status == success && hasStatus:
+		return noRole, c.askOutcome(r, roleError, "the status is a success, but the error is %s: expected one outcome; ignore a field with --field error=- or --field status=-")
+	case r.jepsen || status == pending:
+		op.Defined = true
+		if status == noEffect {
+			op.Status = history.Fail
+		}
+		return roleError, ""
+	case failure == noEffect && op.ReturnTime != history.NoTime:
+		op.Status = history.Fail
+		return noRole, ""
+	case status == saysFail || status == noEffect:
+		op.Status = history.Fail
+		return failedCall(op, status, failure), ""
+	case status == saysAbsent || status == saysRefused || failure == success:
+		return roleStatus, ""
+	case failure == unlisted:
+		return noRole, c.askOutcome(r, roleError, "the error is %s: expected a --mapping with its meaning; "+
+			"if every unfamiliar error leaves the outcome unknown, pass --reading error-texts=unknown")
 	}
-	if len(texts) == 0 {
+	return roleError, ""
+}
+
+// failedCall is the part of setStatus for a status that claims that op had no effect.
+func failedCall(op *history.Operation, status, failure sense) (telling role) {
+	switch {
+	case status == noEffect && failure == interrupted: // a timeout contradicts it
+		op.Hint = history.HintFailed
+		return roleError
+	case status == noEffect:
+		return noRole
+	case failure.hint(op.F) != history.NoHint:
+		return roleError
+	}
+	op.Hint = history.HintFailed
+	return roleStatus
+}
+
+// setHint marks op if the telling cell of its record has two meanings.
+func (c *calls) setHint(op *history.Operation, r *record, telling role) {
+	if telling == noRole {
 		return
 	}
-	const muchLonger = 10
-	usual, findsNothing := summarizeSuccesses(ops)
-	// An error that every write has, or that comes with a result, may mean success.
-	answered := map[history.Value]bool{}
-	wrote := slices.ContainsFunc(ops, func(op history.Operation) bool { return op.Status == history.OK && !slices.Contains(readers, op.F) })
-	quick, general := map[history.Value]bool{}, map[history.Value]bool{}
-	for i, text := range texts {
-		op := &ops[i]
-		answered[text] = answered[text] || op.Hint == history.HintAnswered
-		quick[text] = quick[text] || c.isTimeless() || usual == 0 || (op.ReturnTime-op.CallTime)/muchLonger < usual
-		general[text] = general[text] || slices.Contains(writers, op.F) && !isConditional(op.F) && !c.mayHaveCondition()
+	switch {
+	case op.Hint != history.NoHint || op.ReturnTime < op.CallTime: // without an end, it found nothing out
+	case op.Defined:
+		op.Hint = possibleSense(r.cells[telling], op.Key).hint(op.F)
+	default:
+		op.Hint = c.senseOf(r, telling).hint(op.F)
 	}
-	// The manual defines false as an unknown outcome, so another meaning needs evidence.
-	// An input that has a field for errors would have used it for a read that failed.
-	falseMayBeAbsent := c.column[roleError] != "" || readsFalseWhenEmpty(ops, texts)
-	for i, text := range texts {
-		op, reads := &ops[i], slices.Contains(readers, ops[i].F)
-		isOpen := quick[text] && !general[text] && !(reads && findsNothing)
-		switch {
-		case text == history.Bool(false) && reads:
-			// A result beside false is how Go reports an empty container: 0, false.
-			r := &c.records[i]
-			hasResult := !cmp.Or(r.cells[roleOutput], r.cells[roleValue]).IsNil()
-			mayBeAbsent := falseMayBeAbsent || hasResult || r.signals.has(absent)
-			op.Defined = !isOpen || !mayBeAbsent
-		case op.Hint == history.NoHint && !reads && c.records[i].cells[roleStatus].IsNil() && (answered[text] || !wrote && !isConditional(op.F)):
-			op.Hint = history.HintAnswered
-		case op.Hint != history.NoHint || !isOpen:
-		case reads, isDelete(op.F) && op.Status == history.Info:
-			op.Hint = history.HintAbsent
-		case isConditional(op.F) && op.Status == history.Info:
-			op.Hint = history.HintRefused
-		}
+	if op.Hint == history.NoHint {
+		op.Defined = false
+	}
+	if c.opts.survey != nil && op.Hint != history.NoHint && !op.Defined && c.opts.Readings.Answer(hintQuestions[op.Hint]) == "" {
+		c.askOutcome(r, telling, "%s")
 	}
 }
 
-// readsFalseWhenEmpty reports whether a read has the status false where it should find
-// nothing: before the first write to its key, or after a removal. texts has the
-// unexplained status of each operation.
-func readsFalseWhenEmpty(ops []history.Operation, texts map[int]history.Value) bool {
-	byStart := make([]int, len(ops))
-	for i := range byStart {
-		byStart[i] = i
+// hintQuestions has the name of the question that each hint raises.
+var hintQuestions = map[history.Hint]string{history.HintAbsent: "not-found", history.HintRefused: "refusals", history.HintFailed: "fail"}
+
+// askOutcome returns a message about a cell whose outcome the user has to state. A survey
+// keeps the cell for the draft.
+func (c *calls) askOutcome(r *record, at role, format string) (wrong string) {
+	if s := c.opts.survey; s != nil {
+		s.askOutcome(at, r.cells[at], r.cells[roleKey])
 	}
-	slices.SortStableFunc(byStart, func(a, b int) int { return cmp.Compare(ops[a].CallTime, ops[b].CallTime) })
-	hasValue := map[history.Value]bool{}
-	for _, i := range byStart {
-		op := &ops[i]
-		reads := slices.Contains(readers, op.F)
-		switch {
-		case reads && texts[i] == history.Bool(false) && !hasValue[op.Key]:
-			return true
-		case op.Status != history.OK:
-		case isDelete(op.F) || slices.Contains(removals, op.F):
-			hasValue[op.Key] = false
-		default: // a write, or a read that shows an initial value
-			hasValue[op.Key] = true
-		}
-	}
-	return false
+	return fmt.Sprintf(format, opfield.Short(r.cells[at]))
 }
 
-// summarizeSuccesses returns the median duration of the successful calls, and
-// whether one is a read without a value.
-func summarizeSuccesses(ops []history.Operation) (median int64, findsNothing bool) {
-	var durations []int64
-	for i := range ops {
-		if op := &ops[i]; op.Status == history.OK {
-			durations = append(durations, op.ReturnTime-op.CallTime)
-			findsNothing = findsNothing || slices.Contains(readers, op.F) && (op.Output.IsNil() || op.Output == history.String(""))
+// resultIsStatus treats a column such as "result" as the status if it holds
+// only words such as ok and timeout, and another column has the values.
+func (c *calls) resultIsStatus() {
+	if c.column[roleOutput] == "" || c.column[roleValue] == "" || c.column[roleStatus] != "" || c.isChosen(roleOutput) {
+		return
+	}
+	for i := range c.records.count {
+		word, _ := c.records.cell(i, roleOutput).Text()
+		if _, isListed := statusWords[canonical(word)]; !isListed && c.records.info(i).returnLine > 0 {
+			return
 		}
 	}
-	if len(durations) == 0 {
-		return 0, false
+	for _, block := range c.records.blocks {
+		block.cells[roleStatus], block.cells[roleOutput] = block.cells[roleOutput], nil
 	}
-	slices.Sort(durations)
-	return durations[len(durations)/2], findsNothing
-}
-
-// contradictsFail reports whether an update with the status fail has an error that
-// does not confirm that it had no effect.
-func (r *record) contradictsFail(op *history.Operation) bool {
-	failure := r.cells[roleError]
-	if op.Status != history.Fail || r.jepsen || r.stated != "" || isNoError(failure) || slices.Contains(readers, op.F) {
-		return false
+	for _, col := range c.columns { // for a draft
+		if col.role == roleOutput {
+			col.role = roleStatus
+		}
 	}
-	text, s := withoutKey(failure, op.Key), signalOf(failure, op.Key)
-	if containsAny(text, interruptionWords) {
-		return true
-	}
-	isConfirmed := s == refused || s == absent || containsAny(text, rejectionWords)
-	return !isConfirmed && failure.Kind() != history.KindBool && canonical(textOf(r.cells[roleStatus])) == "fail"
+	c.column[roleStatus] = c.column[roleOutput]
+	c.info.note(fmt.Sprintf("read %q as the status of each call", c.column[roleOutput]))
 }

@@ -25,16 +25,19 @@ func (c *calls) eventMeaning(v history.Value) string {
 		return meaning
 	}
 	word := canonical(textOf(v))
-	status, isStatus := statuses[word]
-	switch {
+	switch status := statusWords[word]; {
 	case slices.Contains(callWords, word):
 		return "call"
 	case slices.Contains(returnWords, word):
 		return "return"
-	case !isStatus || v.Kind() == history.KindBool:
+	case status == unlisted || v.Kind() == history.KindBool:
 		return ""
+	case status == success:
+		return "ok"
+	case status == saysFail || status == noEffect:
+		return "fail"
 	}
-	return [...]string{history.OK: "ok", history.Fail: "fail", history.Info: "unknown"}[status]
+	return "unknown"
 }
 
 // detectEvents looks at the first row with an operation. The input has events if
@@ -45,7 +48,7 @@ func (c *calls) detectEvents(row []field) {
 		return
 	}
 	c.detected = true
-	if !c.hasEvents && (has(roleEnd) || has(roleDuration)) {
+	if !c.hasEvents && (has(roleEnd) || c.isChosen(roleDuration)) {
 		return
 	}
 	for i := range row {
@@ -56,10 +59,17 @@ func (c *calls) detectEvents(row []field) {
 		}
 	}
 	for i := range row {
-		if f := &row[i]; c.hasEvents && f.role == noRole && f.meaning == "" && !has(roleTime) && isTimeName(f.leaf) {
+		f := &row[i]
+		if !c.hasEvents || f.role != noRole || f.meaning != "" {
+			continue
+		}
+		_, namesTime := timeNameUnit(f.leaf)
+		switch {
+		case namesTime && !has(roleTime) && !c.isChosen(roleTime):
 			f.column.role, f.role = roleTime, roleTime
 			c.assignUnit(f.column)
-			c.ignored.remove(f.label)
+		case slices.Contains(idNames, canonical(f.leaf)) && !has(roleID) && !c.isChosen(roleID):
+			f.column.role, f.role = roleID, roleID
 		}
 	}
 }
@@ -67,13 +77,13 @@ func (c *calls) detectEvents(row []field) {
 // pairKey identifies the open call to which a return belongs.
 type pairKey struct{ client, id history.Value }
 
-func (r *record) pairKey() pairKey { return pairKey{r.cells[roleClient], cmp.Or(r.cell(roleID), r.id)} }
+func (r *record) pairKey() pairKey { return pairKey{r.cells[roleClient], r.cells[roleID]} }
 
 func (r *record) isNemesis() bool { return strings.HasPrefix(textOf(r.cells[roleClient]), "nemesis") }
 
 // addEvent adds a call, or completes one.
 func (c *calls) addEvent(r *record, skips bool) error {
-	event := r.cell(roleEvent)
+	event := r.cells[roleEvent]
 	meaning := c.eventMeaning(event)
 	if len(c.opts.Mapping.entries(inEvents)) > 0 && meaning != "" {
 		c.opts.used.add(inEvents, textOf(event), meaning)
@@ -100,27 +110,29 @@ func (c *calls) addEvent(r *record, skips bool) error {
 	case wrong == "":
 		return nil
 	case c.opts.survey != nil: // a draft lists its values too
-		return c.add(*r)
+		return c.add(r)
 	}
-	return fail(c.name, r.line, wrong)
+	return fail(c.name, int(r.line), wrong)
 }
 
 func (c *calls) addCall(r *record, skips bool) error {
 	cells := &r.cells
-	cells[roleStart], cells[roleEnd] = cmp.Or(r.cell(roleTime), cells[roleStart], cells[roleEnd]), history.Nil
+	cells[roleStart], cells[roleEnd] = cmp.Or(r.cells[roleTime], cells[roleStart], cells[roleEnd]), history.Nil
 	if isZero(cells[roleInput]) && !(isReader(cells[roleOp]) && isZero(cells[roleValue])) {
 		cells[roleInput] = cmp.Or(cells[roleValue], cells[roleInput])
 	}
 	// Only the return knows how the call ended.
 	cells[roleValue], cells[roleOutput], cells[roleStatus], cells[roleError] = history.Nil, history.Nil, history.Nil, history.Nil
-	r.signals, r.stated, r.result, r.returnLine, r.skips = 0, "", history.Nil, 0, skips
+	r.stated = unstated
+	r.returnLine = 0
+	r.skips = skips
 	if c.open == nil {
 		c.open, c.openByID, c.openByClient = map[pairKey]int{}, map[history.Value]int{}, map[history.Value]int{}
 	}
 	// A call that never returns stays in the maps until the next one replaces it.
 	key := r.pairKey()
-	c.open[key], c.openByID[key.id], c.openByClient[key.client] = len(c.records), len(c.records), len(c.records)
-	return c.add(*r)
+	c.open[key], c.openByID[key.id], c.openByClient[key.client] = c.records.count, c.records.count, c.records.count
+	return c.add(r)
 }
 
 // openCall returns the position of the call to which a return belongs.
@@ -134,31 +146,31 @@ func (c *calls) openCall(key pairKey) (at int, found bool) {
 	default:
 		at, found = c.open[key]
 	}
-	return at, found && c.records[at].returnLine == 0
+	return at, found && c.records.info(at).returnLine == 0
 }
 
 // returnsSkipped reports whether r returns from a call that the mapping skips. A
 // monitor's report has no call.
 func (c *calls) returnsSkipped(r *record) bool {
 	at, found := c.openCall(r.pairKey())
-	return found && c.records[at].skips
+	return found && c.records.info(at).skips
 }
 
 func (c *calls) complete(r *record, meaning string) (wrong string) {
 	at, found := c.openCall(r.pairKey())
-	c.pairsByID = c.pairsByID || found && !r.id.IsNil()
-	if !found && r.cell(roleID).IsNil() { // a field that is only named like an ID may be something else
+	if !found && !c.isChosen(roleID) { // a field that is only named like an ID may be something else
 		at, found = c.openCall(pairKey{client: r.cells[roleClient]})
 	}
 	_, isClient := c.openByClient[r.cells[roleClient]]
 	switch {
-	case !found && !isClient && textOf(r.cell(roleEvent)) == "info" && r.cells[roleClient].Kind() != history.KindInt:
+	case !found && !isClient && textOf(r.cells[roleEvent]) == "info" && r.cells[roleClient].Kind() != history.KindInt:
 		c.external++ // as Jepsen logs a fault injector
 		return ""
 	case !found:
 		return "the return belongs to no open call: expected a client that makes one call at a time, or a field with the role id"
 	}
-	call := &c.records[at]
+	var call record
+	c.records.load(at, &call)
 	for _, same := range []role{roleOp, roleKey} {
 		if v := r.cells[same]; !isZero(v) && v != call.cells[same] {
 			return fmt.Sprintf("the return has the %s %s, but its call on line %d has %s: expected the same, or a field with the role id",
@@ -166,14 +178,16 @@ func (c *calls) complete(r *record, meaning string) (wrong string) {
 		}
 	}
 	delete(c.open, call.pairKey())
-	call.takeReturn(r, meaning)
+	call.takeReturn(r)
+	c.takeOutcome(&call, r, meaning)
+	c.records.store(at, &call)
 	return ""
 }
 
 // takeReturn completes a call with the cells of its return.
-func (r *record) takeReturn(ret *record, meaning string) {
+func (r *record) takeReturn(ret *record) {
 	cells, from := &r.cells, &ret.cells
-	cells[roleEnd] = cmp.Or(ret.cell(roleTime), from[roleEnd], from[roleStart])
+	cells[roleEnd] = cmp.Or(ret.cells[roleTime], from[roleEnd], from[roleStart])
 	cells[roleOutput], cells[roleStatus], cells[roleError] = from[roleOutput], from[roleStatus], from[roleError]
 	cells[roleFinal] = cmp.Or(from[roleFinal], cells[roleFinal])
 	switch {
@@ -185,24 +199,30 @@ func (r *record) takeReturn(ret *record, meaning string) {
 	case !from[roleValue].IsNil():
 		cells[roleValue] = from[roleValue]
 	}
-	if meaning == "fail" || meaning == "unknown" {
-		word := textOf(ret.cell(roleEvent))
-		cells[roleStatus] = history.String(map[string]string{"fail": "fail", "unknown": "error"}[meaning])
-		r.jepsen = word == "fail" && textOf(r.cell(roleEvent)) == "invoke" || word == "info"
-	}
 	// The version of a call is a condition, and that of its return is a result.
 	for _, at := range []role{roleVersion, roleIfVersion, roleIfRevision} {
-		if v := ret.cell(at); !v.IsNil() && (v != r.cell(at) || at == roleVersion || isReader(cells[roleOp])) {
-			r.setCell(roleVersion, v)
+		if v := ret.cells[at]; !v.IsNil() && (v != r.cells[at] || at == roleVersion || isReader(cells[roleOp])) {
+			r.cells[roleVersion] = v
 		}
 	}
 	r.returnLine, r.returnPosition = ret.line, ret.position
-	r.signals, r.stated, r.literal, r.result = ret.signals, ret.stated, ret.literal, ret.result
+	r.stated, r.literal = ret.stated, ret.literal
 	r.ifRead, r.statedOK = ret.ifRead, ret.statedOK
-	r.fields = append(r.fields, ret.fields...)
 }
 
-func isReader(op history.Value) bool { return slices.Contains(readers, strings.ToLower(textOf(op))) }
+// takeOutcome gives a call the status that the event of its return stands for.
+func (c *calls) takeOutcome(call, ret *record, meaning string) {
+	if meaning != "fail" && meaning != "unknown" {
+		return
+	}
+	event := ret.cells[roleEvent]
+	word := textOf(event)
+	call.jepsen = word == "fail" && textOf(call.cells[roleEvent]) == "invoke" || word == "info"
+	call.cells[roleStatus] = event
+	if _, isMapped := c.opts.Mapping.lookup(inEvents, word); isMapped || call.jepsen {
+		call.cells[roleStatus] = statusFor[meaning]
+	}
+}
 
 // usesPositions reports whether the order of the file is that of the events. It
 // says more than times do, which may be equal. The times decide if they contradict it.
@@ -224,7 +244,7 @@ func (c *calls) isTimeless() bool {
 
 // positions returns the places of a record's call and return among all events.
 // Without events, each row is a call that returns at once.
-func (c *calls) positions(r *record) (call, ret int64) {
+func (c *calls) positions(r *recordInfo) (call, ret int64) {
 	switch {
 	case !c.hasEvents:
 		return 2 * int64(r.position), 2*int64(r.position) + 1
@@ -238,7 +258,7 @@ func (c *calls) positions(r *record) (call, ret int64) {
 func (c *calls) timesByPosition(ops []history.Operation) []int64 {
 	times := slices.Repeat([]int64{history.NoTime}, 2*c.rows)
 	for i := range ops {
-		call, ret := c.positions(&c.records[i])
+		call, ret := c.positions(c.records.info(i))
 		if c.isTimeless() {
 			continue
 		}
@@ -263,7 +283,7 @@ func (c *calls) order(h *history.History) (unsorted bool, err error) {
 		return false, fail(c.name, 0, "the records have no times: expected a time in each, to merge several files")
 	}
 	for i := range h.Operations {
-		h.Operations[i].CallTime, h.Operations[i].ReturnTime = c.positions(&c.records[i])
+		h.Operations[i].CallTime, h.Operations[i].ReturnTime = c.positions(c.records.info(i))
 	}
 	if err := cmp.Or(c.groupStatements(h), sortByTime(h, &c.info, c.opts)); err != nil {
 		return false, err

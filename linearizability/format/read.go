@@ -85,7 +85,7 @@ func newReader(src *source, text io.Reader, format Format, name string, opts *Op
 	default:
 		return nil, fail(name, 0, fmt.Sprintf("the format %s holds whole operations, expected a format of events", format))
 	}
-	reader.audit = newAudit(name, reader.decoder, opts)
+	reader.audit = newAudit(name, format, reader.decoder, opts)
 	return reader, nil
 }
 
@@ -120,12 +120,21 @@ func (r *Reader) failure() error {
 func (r *Reader) Notes() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.audit.notes()
+	info := r.audit.notes()
+	if !r.audit.shared {
+		info.note(r.audit.clients.legend())
+	}
+	return info.Notes
 }
 
-// Assumptions returns what the reader has dropped or guessed so far. Like Notes, it
+// Assumptions returns what the reader has dropped so far. Like Notes, it
 // is safe to call during Read.
-func (r *Reader) Assumptions() []history.Assumption { return assumptionsOf(r.Notes()) }
+func (r *Reader) Assumptions() []history.Assumption {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	info := r.audit.notes()
+	return info.assumptions()
+}
 
 // Info returns the information about the input so far.
 func (r *Reader) Info() Info {
@@ -158,15 +167,17 @@ func Read(ctx context.Context, r io.Reader, name string, opts Options) (*history
 // finish completes a history whose operations are in order.
 func finish(h *history.History, info *Info, opts *Options) {
 	if opts.statements {
-		info.Model = modelOfStatements(h, opts.Mapping)
+		info.Model = modelOfStatements(h)
 	}
 	keepTerms(h, info.Format, opts)
 	opts.Mapping.finish(h, info)
 	info.note(opts.Mapping.unusedNote(opts.used))
-	info.note(opts.clients.legend())
 	h.SameClient, h.Anonymous = opts.clients.first, info.Anonymous
 	h.StartsEmpty = info.Format.StartsEmpty()
+	h.Missing = info.Format.Missing()
+	h.Readings = opts.Readings
 	info.share(h)
+	info.note(opts.clients.legend()) // it is no assumption
 }
 
 // read reads one input. If unsorted is true, the caller must call sortByTime.
@@ -174,7 +185,7 @@ func read(ctx context.Context, r io.Reader, name string, opts *Options) (h *hist
 	src := &source{ctx: ctx, r: r, progress: opts.Progress}
 	format, text, err := open(src, name, opts)
 	if opts.survey != nil {
-		opts.survey.read(src, text, format, name, opts, err)
+		opts.survey.read(text, format, name, opts, err)
 		return &history.History{Name: name}, Info{Format: format}, false, nil
 	}
 	if err == nil && opts.Mapping.describesRecords() {
@@ -191,7 +202,7 @@ func read(ctx context.Context, r io.Reader, name string, opts *Options) (h *hist
 	if format.hasRecords() {
 		h, info, unsorted, err = readCalls(text, format, name, opts)
 		info.Bytes = src.bytes
-		return h, info, unsorted, opts.Mapping.blameFormat(format, err)
+		return h, info, unsorted, err
 	}
 	if w, isWhole := wholes[format]; isWhole {
 		h, err = w.read(ctx, text, name, opts)

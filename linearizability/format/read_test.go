@@ -19,7 +19,7 @@ func read(t *testing.T, text string, f format.Format) (*history.History, format.
 
 func TestJSONValues(t *testing.T) {
 	h, _ := read(t, `{"type":"invoke","f":"read","process":"nemesis"}
-{"type":"invoke","f":"txn","process":"12","value":{"0":100,"-7":[1.5,null,true,"é\n"],"07":1,"x":{}}, "error":{"a":[{}]}}
+{"type":"invoke","f":"txn","process":"12","value":{"0":100,"-7":[1.5,null,true,"é\n"],"07":1,"x":{}}, "metadata":{"a":[{}]}}
 {"type":"ok","f":"txn","process":12,"value":[-0,1e2,123456789012345678901234567890,[[]]],"time":5,"index":null}`, "")
 	require.Equal(t, 1, h.Ignored)
 	op := h.Operations[0]

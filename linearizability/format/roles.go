@@ -105,15 +105,21 @@ func wordsOf(name string) []string {
 	return words
 }
 
-// isTimeName reports whether a field of an event is named like its time.
-func isTimeName(name string) bool {
-	for _, usual := range []string{"timestamp", "time", "ts", "at", "t"} {
-		suffix, found := strings.CutPrefix(canonical(name), usual)
-		if _, isUnit := timeUnits[suffix]; found && isUnit {
-			return true
+// timeNameUnit reports whether a field of an event is named like its time, and returns
+// the unit in a name such as time_ms.
+func timeNameUnit(name string) (unit int64, isTime bool) {
+	return unitAfter(canonical(name), "timestamp", "time", "ts", "at", "t")
+}
+
+// unitAfter reports whether a canonical name is one of the stems, and then a unit or nothing.
+func unitAfter(name string, stems ...string) (unit int64, found bool) {
+	for _, stem := range stems {
+		suffix, hasStem := strings.CutPrefix(name, stem)
+		if unit, isUnit := timeUnits[suffix]; hasStem && isUnit {
+			return unit, true
 		}
 	}
-	return false
+	return 0, false
 }
 
 // canonical returns the letters and digits of a name, in lower case.
@@ -154,30 +160,13 @@ func usualRole(name string) (r role, unit int64) {
 	}
 	for _, r := range []role{roleStart, roleEnd} {
 		for _, usual := range roles[r].names {
-			for _, middle := range []string{"", "time", "timestamp", "ts", "at"} {
-				suffix, found := strings.CutPrefix(name, usual+middle)
-				if unit, known := timeUnits[suffix]; found && known {
-					return r, unit
-				}
+			if unit, found := unitAfter(name, usual, usual+"time", usual+"timestamp", usual+"ts", usual+"at"); found {
+				return r, unit
 			}
 		}
 	}
+	if unit, found := unitAfter(name, "duration", "latency", "elapsed", "took"); found {
+		return roleDuration, unit
+	}
 	return noRole, 0
-}
-
-// misnamed returns the role that an unknown key of an event probably has.
-func misnamed(name string) role {
-	switch name = canonical(name); name {
-	case "time", "timestamp", "ts":
-		return roleTime
-	case "index":
-		return roleIndex
-	}
-	switch r, _ := usualRole(name); r {
-	case roleClient, roleOp, roleKey, roleValue:
-		return r
-	case roleInput, roleOutput:
-		return roleValue
-	}
-	return noRole
 }

@@ -42,30 +42,25 @@ func asElement(v history.Value) history.Value {
 	if v.IsNil() || v.Kind() >= history.KindList {
 		return v
 	}
-	return typedText(strings.TrimSpace(textOf(v)))
+	return valueCell(strings.TrimSpace(textOf(v)))
 }
 
-// likelySeparator returns a text that a read has between two appended or added values, and
-// that no appended value contains, or "".
-func (s *survey) likelySeparator() string {
-	var appended words
-	for i := range s.ops {
-		if op := &s.ops[i]; (isAppend(op.F) || op.F == "add") && textOf(op.Input) != "" {
-			appended.add(textOf(op.Input))
+// hasSeparatedRead reports whether a result has a value that another call has added,
+// between separators. A draft then asks whether the result is a collection.
+func (s *survey) hasSeparatedRead() bool {
+	const separators = "|,;:/ "
+	added := map[string]bool{}
+	sample := s.ops[:min(len(s.ops), sampledOperations)]
+	for i := range sample {
+		op := &sample[i]
+		mayAdd := isAppend(op.F) || !slices.Contains(puts, op.F) && !slices.Contains(readers, op.F)
+		if text := textOf(op.Input); mayAdd && text != "" && !strings.ContainsAny(text, separators) {
+			added[text] = true
 		}
 	}
-	isAppended := func(text string) bool { return slices.Contains(appended, strings.TrimSpace(text)) }
-	for _, separator := range []string{"|", ",", ";", ":", "/", " "} {
-		if strings.Contains(strings.Join(appended, ""), separator) {
-			continue
-		}
-		for i := range s.ops {
-			// In a used store, the first elements may be older than the history.
-			elements := strings.Split(textOf(s.ops[i].Output), separator)
-			if len(elements) > 1 && slices.ContainsFunc(elements, isAppended) && s.ops[i].Output.Kind() == history.KindString {
-				return separator
-			}
-		}
-	}
-	return ""
+	return slices.ContainsFunc(sample, func(op history.Operation) bool {
+		text, _ := op.Output.Text()
+		elements := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(separators, r) })
+		return len(elements) > 1 && slices.ContainsFunc(elements, func(element string) bool { return added[element] })
+	})
 }

@@ -1,9 +1,7 @@
 package format
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -77,7 +75,7 @@ func (c *calls) groupStatements(h *history.History) error {
 	open := map[identity]*transaction{}
 	for i := range h.Operations {
 		op := &h.Operations[i]
-		id := identity{op.Process, c.records[i].cell(roleTxn)}
+		id := identity{op.Process, c.records.cell(i, roleTxn)}
 		t := open[id]
 		if t != nil && op.F == "begin" && id.txn.IsNil() && !t.failed && !t.uncertain {
 			return fail(c.name, int(op.CallLine), fmt.Sprintf("the client begins a transaction while that of line %d is open: expected a commit, or --field txn=NAME", t.CallLine))
@@ -146,11 +144,14 @@ func (t *transaction) add(op *history.Operation) (wrong string) {
 // input records them.
 func (t *transaction) operation(commits bool) history.Operation {
 	op := t.Operation
-	op.F, op.Key, op.Scope = "txn", history.Nil, nil
+	op.F, op.Key = "txn", history.Nil
 	op.Input, op.Output = history.List(t.asked...), history.List(t.done...)
 	switch {
 	case t.end != nil && (t.end.F != "commit" || t.end.Status == history.Fail || t.end.Output == history.Bool(false)):
 		op.Status = history.Fail
+		if t.end.F != "commit" { // whatever became of the statements, the client has not asked to keep them
+			op.Hint, op.Defined = history.NoHint, false
+		}
 	case t.end == nil && t.failed && len(t.done) == 0:
 		op.Status = history.Fail
 	case t.end == nil && t.failed && !commits:
@@ -174,8 +175,8 @@ func (t *transaction) operation(commits bool) history.Operation {
 }
 
 // modelOfStatements returns the model that can check grouped statements. The
-// isolation levels need each write to be unique, and nil as the initial value.
-func modelOfStatements(h *history.History, m *Mapping) string {
+// isolation levels need each write to be unique.
+func modelOfStatements(h *history.History) string {
 	written := map[history.Entry]bool{}
 	appends, repeats := false, false
 	for i := range h.Operations {
@@ -189,7 +190,7 @@ func modelOfStatements(h *history.History, m *Mapping) string {
 	switch {
 	case appends:
 		return "list-append"
-	case repeats || !clearInitialValues(h, written, m):
+	case repeats:
 		h.Assume(0, "a key has the same value twice, so only strict serializability can be checked")
 		return "multi-register"
 	}
@@ -202,98 +203,4 @@ func accessOf(micro history.Value) (name string, access history.Entry) {
 		return "r", access
 	}
 	return textOf(parts[0]), history.Entry{Key: parts[1], Value: parts[2]}
-}
-
-// clearInitialValues replaces reads of initial values with reads of nil. The first
-// read of a key shows its initial value if it ended before any write of that value
-// began, and began before any write of the key ended. It returns false, and changes
-// nothing, if such a value is written again.
-func clearInitialValues(h *history.History, written map[history.Entry]bool, m *Mapping) bool {
-	initial := initialValues(h, written)
-	if answer, _ := m.lookup(inReadings, "initial"); statesEmpty(answer) {
-		maps.DeleteFunc(initial, func(_, v history.Value) bool { return !isZero(v) })
-	}
-	var example history.Entry
-	for key, v := range initial {
-		access := history.Entry{Key: key, Value: v}
-		if written[access] {
-			return false
-		}
-		if example.Key.IsNil() || history.Compare(key, example.Key) < 0 {
-			example = access
-		}
-	}
-	if len(initial) == 0 {
-		return true
-	}
-	for i := range h.Operations {
-		micros := h.Operations[i].Output.Elems()
-		for k, micro := range micros {
-			if name, access := accessOf(micro); name == "r" && !access.Value.IsNil() && initial[access.Key] == access.Value {
-				micros[k] = history.List(history.Keyword(name), access.Key, history.Nil)
-				h.Operations[i].Output = history.List(micros...)
-			}
-		}
-	}
-	h.Assume(0, "a first read shows the initial value of a key, such as %.40s of %.40s; the output shows it as nil", example.Value, example.Key)
-	return true
-}
-
-// statesEmpty reports whether an answer to the question "initial" means a new store.
-func statesEmpty(answer string) bool { return answer == "default" || answer == "empty" }
-
-// doubtsInitialValues reports whether the input has statements that speak against
-// taking a first read for an initial value: one read returns what nothing wrote to
-// its key, although another finds nothing.
-func (s *survey) doubtsInitialValues() bool {
-	answer, _ := s.readings.Answer("initial")
-	commits := slices.ContainsFunc(s.ops, func(op history.Operation) bool { return op.F == "commit" })
-	if answer != "" && !statesEmpty(answer) || s.column[roleTxn] == "" && !commits {
-		return false
-	}
-	written := map[history.Entry]bool{}
-	for i := range s.ops {
-		written[history.Entry{Key: s.ops[i].Key, Value: writtenBy(&s.ops[i])}] = true
-	}
-	findsNothing, findsUnwritten := false, false
-	for i := range s.ops {
-		if op := &s.ops[i]; isSuccessfulRead(op) {
-			findsNothing = findsNothing || op.Output.IsNil()
-			findsUnwritten = findsUnwritten || !isZero(op.Output) && !written[history.Entry{Key: op.Key, Value: op.Output}]
-		}
-	}
-	// The reader does not see an answer of the flag, so that one is checked too.
-	return findsUnwritten && (findsNothing || statesEmpty(answer)) && !combines(s.ops)
-}
-
-func initialValues(h *history.History, written map[history.Entry]bool) map[history.Value]history.Value {
-	began, ended := map[history.Entry]int64{}, map[history.Value]int64{}
-	for i := len(h.Operations) - 1; i >= 0; i-- {
-		op := &h.Operations[i]
-		for _, micro := range op.Input.Elems() {
-			name, access := accessOf(micro)
-			if name == "r" {
-				continue
-			}
-			if began[access] = op.Call; op.Status == history.OK {
-				ended[access.Key] = min(cmp.Or(ended[access.Key], history.Never), op.Return)
-			}
-		}
-	}
-	initial, seen := map[history.Value]history.Value{}, map[history.Value]bool{}
-	for i := range h.Operations {
-		op := &h.Operations[i]
-		for _, micro := range op.Output.Elems() {
-			name, access := accessOf(micro)
-			mayBeWritten := written[access] && (h.Untimed || began[access] <= op.Return)
-			if name != "r" || op.Status != history.OK || seen[access.Key] || mayBeWritten {
-				continue
-			}
-			seen[access.Key] = true
-			if !access.Value.IsNil() && (h.Untimed || op.Call <= cmp.Or(ended[access.Key], history.Never)) {
-				initial[access.Key] = access.Value
-			}
-		}
-	}
-	return initial
 }

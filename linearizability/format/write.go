@@ -202,7 +202,7 @@ func appendEDN(b []byte, format Format, name string, e *history.Event) ([]byte, 
 		b = e.Key.AppendEDN(append(b, ", :key "...))
 	}
 	b = e.Value.AppendEDN(append(b, ", :value "...))
-	if name, v := hintField(e); name != "" {
+	if name, v := fieldOfHint(e); name != "" {
 		b = v.AppendEDN(append(b, ", :"+name+" "...))
 	}
 	if e.Final {
@@ -241,7 +241,7 @@ func appendJSON(b []byte, e *history.Event) []byte {
 		b = e.Key.AppendJSON(append(b, `,"key":`...))
 	}
 	b = e.Value.AppendJSON(append(b, `,"value":`...))
-	if name, v := hintField(e); name != "" {
+	if name, v := fieldOfHint(e); name != "" {
 		b = v.AppendJSON(append(b, `,"`+name+`":`...))
 	}
 	if e.Final {

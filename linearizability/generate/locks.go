@@ -2,14 +2,17 @@ package generate
 
 import "github.com/tenet-go/tenet/linearizability/history"
 
-// mutex is a lock whose acquisitions return a fencing token.
+// mutex is a lock. If it is fenced, its acquisitions return a token.
 type mutex struct {
+	fenced bool
 	held   bool
 	holder int64
 	token  int64
 }
 
 func newMutex(*run) object { return &mutex{} }
+
+func newFencedMutex(*run) object { return &mutex{fenced: true} }
 
 func (o *mutex) invoke(r *run, c *client) (string, history.Value) {
 	// Now and then a client releases what it does not hold.
@@ -25,6 +28,9 @@ func (o *mutex) apply(op *history.Operation) (history.Value, result) {
 		return history.Nil, waits
 	case op.F == "acquire":
 		o.held, o.holder = true, op.Process
+		if !o.fenced {
+			return history.Nil, done
+		}
 		o.token++
 		return history.Int(o.token), done
 	case !o.held || o.holder != op.Process:

@@ -45,7 +45,7 @@ var kinds = []kind{
 	{"multi-register", true, newMultiRegister, changeTransaction, 16},
 	{"kv", false, newKV, changeKV, 7},
 	{"mutex", false, newMutex, changeNothing, 8},
-	{"fenced-mutex", false, newMutex, changeToken, 7},
+	{"fenced-mutex", false, newFencedMutex, changeToken, 7},
 	{"reentrant-mutex", false, newReentrantMutex, changeNothing, 12},
 	{"semaphore", false, newSemaphore, changeNothing, 16},
 	{"counter", false, newCounter, changeCount, 5},

@@ -32,7 +32,7 @@ type Event struct {
 	// Final marks a read that was made after the system had time to converge
 	// (Jepsen's :final?).
 	Final bool
-	// Hint is set in a completion that supports another reading.
+	// Hint is as in Operation. Only a completion has one.
 	Hint Hint
 	// Defined is as in Operation.
 	Defined bool

@@ -65,16 +65,13 @@ type Operation struct {
 	// Final marks a read that was made after the system had time to converge
 	// (Jepsen's :final?). Checks of eventual consistency use it.
 	Final bool
-	// Hint is set if the record of the operation supports another reading. If
-	// Status is Info, Call plus Span is then its Return in that reading.
+	// Hint is set if [Readings] decides what the record of the operation means. If
+	// Status is Info, Call plus Span is the position of the completion.
 	Hint Hint
 	// Defined is true if the format defines the outcome, as Jepsen defines :info.
 	// The Hint then raises no question, and applies only if Readings asks for it.
 	Defined bool
 	Span    int32
-	// Scope, if not nil, is an unused field that may be part of the key, such as
-	// a bucket.
-	Scope *Value
 }
 
 // History is a record of the operations of concurrent clients.
@@ -109,10 +106,13 @@ type History struct {
 	// A violation then stands although a used store could explain it, unless Readings
 	// says that the store was in use.
 	StartsEmpty bool
-	// Assumptions lists what the reader dropped or guessed. Checks copy them to
+	// Missing is what a missing key may read as, besides nil, by the format's
+	// convention. It is "" for Porcupine's logs.
+	Missing Value
+	// Assumptions lists what the reader dropped. Checks copy them to
 	// their verdicts.
 	Assumptions []Assumption
-	// Readings is set by the user, to settle how checks read ambiguous operations.
+	// Readings has the user's answers to the questions that the history raises.
 	Readings Readings
 }
 

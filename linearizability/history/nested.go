@@ -45,7 +45,7 @@ func (n *Nested) End() {
 // around it.
 func (n *Nested) Take() Value {
 	begin := n.close()
-	v := intern(n.text[begin:])
+	v := fromEncoding(n.text[begin:])
 	n.text = n.text[:begin]
 	const keep = 1 << 16
 	if begin == 0 && cap(n.text) > keep {

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"unique"
 )
 
 // Kind is the type of a Value.
@@ -40,22 +39,24 @@ func (k Kind) String() string { return kindNames[k] }
 // represent. The zero Value is nil.
 //
 // Equal values are equal under ==, so that a Value can be a map key. This holds
-// for collections too: a collection is interned under its canonical encoding,
+// for collections too: a collection is held in its canonical encoding,
 // in which sets and maps are sorted. EDN lists and vectors are one kind, since
 // EDN calls (1 2) and [1 2] equal.
 type Value struct {
 	num int64 // integers, booleans (0, 1), bits of floats
-	// text is the zero handle for nil, one of the marks below for values held
-	// in num, and otherwise the encoding of the value: a byte of Kind, then its
-	// payload.
-	text unique.Handle[string]
+	// text is empty for nil, one of the marks below for values held in num, and
+	// otherwise the encoding of the value: a byte of Kind, then its payload.
+	//
+	// It is not interned. Most values of a history are unique, and to intern those
+	// took a third of the time of a check.
+	text string
 }
 
-var (
-	intMark   = unique.Make(string([]byte{byte(KindInt)}))
-	boolMark  = unique.Make(string([]byte{byte(KindBool)}))
-	floatMark = unique.Make(string([]byte{byte(KindFloat)}))
-	nilMark   unique.Handle[string]
+const (
+	intMark   = string(rune(KindInt))
+	boolMark  = string(rune(KindBool))
+	floatMark = string(rune(KindFloat))
+	nilMark   = ""
 )
 
 // Nil is the nil value.
@@ -96,12 +97,9 @@ func Symbol(s string) Value { return text(KindSymbol, s) }
 // digits.
 func BigInt(digits string) Value { return text(KindBigInt, digits) }
 
-func text(k Kind, s string) Value {
-	b := make([]byte, 0, 64)
-	return intern(append(append(b, byte(k)), s...))
-}
+func text(k Kind, s string) Value { return Value{0, string(rune(k)) + s} }
 
-func intern(b []byte) Value { return Value{0, unique.Make(string(b))} }
+func fromEncoding(b []byte) Value { return Value{0, string(b)} }
 
 // List returns a list of the given elements.
 func List(elems ...Value) Value { return collection(KindList, elems) }
@@ -141,7 +139,7 @@ func collection(k Kind, elems []Value) Value {
 	for _, e := range elems {
 		b = e.AppendBinary(b)
 	}
-	return intern(b)
+	return fromEncoding(b)
 }
 
 // AppendBinary appends the canonical encoding of v to b: equal values have
@@ -157,7 +155,7 @@ func (v Value) AppendBinary(b []byte) []byte {
 	case floatMark:
 		return binary.BigEndian.AppendUint64(append(b, byte(KindFloat)), uint64(v.num))
 	}
-	s := v.text.Value()
+	s := v.text
 	if Kind(s[0]) >= KindList {
 		return append(b, s...)
 	}
@@ -167,21 +165,14 @@ func (v Value) AppendBinary(b []byte) []byte {
 
 // Kind returns the kind of v.
 func (v Value) Kind() Kind {
-	switch v.text {
-	case nilMark:
+	if v.text == nilMark {
 		return KindNil
-	case intMark:
-		return KindInt
-	case boolMark:
-		return KindBool
-	case floatMark:
-		return KindFloat
 	}
-	return Kind(v.text.Value()[0])
+	return Kind(v.text[0])
 }
 
 // IsNil reports whether v is nil.
-func (v Value) IsNil() bool { return v == Nil }
+func (v Value) IsNil() bool { return v.text == nilMark }
 
 // Int returns the integer v, and whether v is one.
 func (v Value) Int() (int64, bool) { return v.num, v.text == intMark }
@@ -199,7 +190,7 @@ func (v Value) Float() (float64, bool) {
 func (v Value) Text() (string, bool) {
 	switch k := v.Kind(); k {
 	case KindString, KindKeyword, KindSymbol, KindBigInt:
-		return v.text.Value()[1:], true
+		return v.text[1:], true
 	default:
 		return "", false
 	}
@@ -221,7 +212,7 @@ func (v Value) flatLen() (n int, rest string) {
 	if v.Kind() < KindList {
 		return 0, ""
 	}
-	s := v.text.Value()[1:]
+	s := v.text[1:]
 	u, used := uvarint(s)
 	return int(u), s[used:]
 }
@@ -309,7 +300,7 @@ func decode(s string) (Value, string) {
 		return text(kind, s[1+n:end]), s[end:]
 	}
 	rest := skip(s)
-	return Value{0, unique.Make(strings.Clone(s[:len(s)-len(rest)]))}, rest
+	return Value{0, s[:len(s)-len(rest)]}, rest
 }
 
 // skip returns what follows the first value of an encoding.
@@ -371,7 +362,7 @@ func Compare(a, b Value) int {
 		y, _ := b.Float()
 		return cmp.Compare(x, y)
 	case KindString, KindKeyword, KindSymbol:
-		return strings.Compare(a.text.Value(), b.text.Value())
+		return strings.Compare(a.text, b.text)
 	}
 	return slices.CompareFunc(a.flat(), b.flat(), Compare)
 }

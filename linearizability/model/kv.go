@@ -118,7 +118,7 @@ func (m *kv) Touches(a Action) ([]history.Value, bool) {
 }
 
 // kvState is the value of a key. A string is kept as text, so that appending to
-// it need not intern it.
+// it needs no new Value.
 type kvState struct {
 	value   history.Value // if it is not a string
 	text    string

@@ -1,11 +1,16 @@
 package model
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
+
+// ErrUnknownFunction is wrapped by the error of a built-in model's Decode for a
+// function that the model does not have.
+var ErrUnknownFunction = errors.New("unknown function")
 
 // verbs maps the names that systems use for a model's functions to their meaning.
 type verbs map[string]Op
@@ -19,7 +24,7 @@ func (t verbs) find(f, expected string) (Op, error) {
 	if op, ok := t[normalize(f)]; ok {
 		return op, nil
 	}
-	return Skip, fmt.Errorf("unknown function %q: expected %s", f, expected)
+	return Skip, fmt.Errorf("%w %q: expected %s", ErrUnknownFunction, f, expected)
 }
 
 // normalize turns compareAndSet, compare_and_set and :compare-and-set into

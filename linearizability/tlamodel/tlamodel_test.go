@@ -85,6 +85,7 @@ func TestNondeterminismAgreesWithEveryChoice(t *testing.T) {
 				op.Output = history.Int(rng.Int64N(2))
 			}
 		}
+		h.Readings = "results=ignored" // a write still returns its first argument
 		want := false
 		for choice := 0; choice < 1<<len(flips) && !want; choice++ {
 			for i, op := range flips {

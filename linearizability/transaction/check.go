@@ -25,8 +25,8 @@ import (
 // Check decides which levels of isolation explain the history h. It returns an
 // error if the options are wrong, or if an operation is not a transaction of
 // the model (*history.Error). When the time or ctx ends, the verdict says what
-// is known so far. A level is also undecided if the verdict is [Verdict.Vacuous], or if h
-// supports readings with different outcomes, which [history.Readings] settles.
+// is known so far. A level is also undecided if the verdict is [Verdict.Vacuous], or if
+// it depends on [Verdict.Questions], which [history.Readings] settles.
 func Check(ctx context.Context, h *history.History, o Options) (*Verdict, error) {
 	start := time.Now()
 	level, err := o.level(!h.Untimed)

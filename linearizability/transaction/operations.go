@@ -25,7 +25,7 @@ type OperationsOptions struct {
 type OperationsVerdict struct {
 	Model causal.Model
 	// Outcome is Undecided if there was not enough time, no operation succeeded,
-	// readings of the history disagree, or a proof did not verify.
+	// a question is open, or a proof did not verify.
 	Outcome engine.Outcome
 	// Why gives the reason if the outcome is Undecided.
 	Why string
@@ -38,10 +38,13 @@ type OperationsVerdict struct {
 	// Elapsed is the time that checking took.
 	Elapsed time.Duration
 
-	assumptions *[]history.Assumption // a pointer keeps the type comparable
+	// Pointers keep the type comparable.
+	assumptions  *[]history.Assumption
+	questions    *[]history.Question
+	isUnobserved bool
 }
 
-// Assumptions lists what the reader and the model dropped or guessed. The outcome
+// Assumptions lists what the reader and the model dropped, and the stated answers. The outcome
 // holds under these assumptions.
 func (v *OperationsVerdict) Assumptions() []history.Assumption {
 	if v.assumptions == nil {
@@ -50,8 +53,16 @@ func (v *OperationsVerdict) Assumptions() []history.Assumption {
 	return *v.assumptions
 }
 
+// Questions returns what the user has to answer, if that is why the outcome is Undecided.
+func (v *OperationsVerdict) Questions() []history.Question {
+	if v.questions == nil {
+		return nil
+	}
+	return *v.questions
+}
+
 // Vacuous reports whether no operation succeeded. The outcome is then Undecided.
-func (v *OperationsVerdict) Vacuous() bool { return vacuous(v.History) || account.IsVacuous(v.Why) }
+func (v *OperationsVerdict) Vacuous() bool { return vacuous(v.History) || v.isUnobserved }
 
 // CheckOperations decides whether a history of single reads and writes of
 // registers satisfies a model of package causal: causal consistency, PRAM, or

@@ -10,45 +10,71 @@ import (
 	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/model"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
+	"github.com/tenet-go/tenet/linearizability/transaction/txn"
 )
 
-// checkReadings checks the default reading of h. A level is undecided if another
-// reading that h supports has another outcome.
+// checkReadings checks h as the user has stated it. A level is undecided while a question
+// is open, and if only a used store explains its violation.
 func checkReadings(ctx context.Context, h *history.History, level isolation.Level, o Options) (*Verdict, error) {
 	a, h, err := account.Of(h, account.Subject{})
 	if err != nil {
 		return nil, err
 	}
 	assumeInit(a, o.Init, o.InitIfUnwritten)
-	usual := a.Read(h, a.Default())
-	v, err := checkReading(ctx, a, usual, level, o)
+	reading := a.Read(h)
+	if open := a.Questions(); open != nil {
+		return askFirst(a, reading, level, o, open)
+	}
+	v, err := checkReading(ctx, a, reading, level, o)
 	if err != nil {
 		return nil, err
 	}
-	v.Assumptions = a.Assumptions(usual)
-	others := map[account.Answers]*Verdict{}
-	doubts := make([]string, len(v.Levels))
+	isViolated := func(l LevelVerdict) bool { return l.Outcome == engine.Invalid }
+	if a.DoubtsStart() && slices.ContainsFunc(v.Levels, isViolated) {
+		used, err := checkReading(ctx, a, reading.IfInUse(), level, o)
+		if err != nil {
+			return nil, err
+		}
+		v = withoutGuessedStart(v, used, a.AskAboutOld())
+	}
+	v.Assumptions = a.Assumptions("")
+	return v, nil
+}
+
+// askFirst returns the verdict on a history with open questions.
+func askFirst(a *account.Account, r account.Reading, level isolation.Level, o Options, open []history.Question) (*Verdict, error) {
+	decoded, err := txn.Decode(r.History, txn.Options{Model: o.Model.decoded(), Init: o.Init, InitIfUnwritten: o.InitIfUnwritten})
+	if err != nil {
+		return nil, err
+	}
+	v := &Verdict{Model: o.Model, Level: level, History: decoded, Questions: open, Assumptions: a.Assumptions("")}
+	v.Levels = newTable(o.Model.Levels(!r.History.Untimed)).rows
 	for i := range v.Levels {
-		doubts[i] = a.Compare(v.Levels[i].Outcome, func(answers account.Answers) (engine.Outcome, error) {
-			if others[answers] == nil {
-				if others[answers], err = checkReading(ctx, a, a.Read(h, answers), level, o); err != nil {
-					return engine.Undecided, err
-				}
-			}
-			return others[answers].Levels[i].Outcome, nil
-		})
-	}
-	// The default reading blames the first reads of a used store, which may be right.
-	// The other one has the anomalies that remain from any start.
-	inUse := usual.Answers.IfInUse()
-	if used := others[inUse]; used != nil && used.Outcome == engine.Invalid {
-		v = used
-		v.Assumptions = a.Assumptions(account.Reading{Answers: inUse})
-	}
-	for i, why := range doubts {
-		v.doubt(i, why)
+		v.doubt(i, account.Why(open))
 	}
 	return v, nil
+}
+
+// withoutGuessedStart combines the verdicts for an empty and a used store. A level is
+// violated only if it is so in both, and holds only if it does for the empty one.
+func withoutGuessedStart(empty, used *Verdict, question []history.Question) *Verdict {
+	var doubtful []int
+	for i, l := range empty.Levels {
+		if l.Outcome != used.Levels[i].Outcome && (l.Outcome == engine.Invalid || used.Outcome == engine.Invalid) {
+			doubtful = append(doubtful, i)
+		}
+	}
+	// The empty store blames the first reads, which may be right. The used one has the
+	// anomalies that remain from any start.
+	v := empty
+	if used.Outcome == engine.Invalid {
+		v = used
+	}
+	for _, i := range doubtful {
+		v.doubt(i, account.Why(question))
+		v.Questions = question
+	}
+	return v
 }
 
 // assumeInit lists the initial value that a format implies.
@@ -77,44 +103,48 @@ func checkOperationReadings(ctx context.Context, h *history.History, o Operation
 	if err != nil {
 		return nil, err
 	}
-	a, h, err := account.Of(h, account.Subject{Model: register})
+	a, h, err := account.Of(h, account.Subject{Model: register, OwnStart: true})
 	if err != nil {
 		return nil, err
 	}
 	assumeInit(a, o.Init, o.InitIfUnwritten)
-	usual := a.Read(h, a.Default())
-	v, err := checkOperations(ctx, a, usual, o)
+	reading := a.Read(h)
+	v, err := checkOperations(ctx, a, reading, o)
 	if err != nil {
 		return nil, err
 	}
-	if h.Anonymous && v.Outcome == engine.Valid { // only linearizability implies the model for any sessions
-		if usual.Answers.InUse() && o.Init.IsNil() {
-			register, _ = model.New("register", model.Options{}) // it has accepted more options above
+
+	open := a.Questions()
+	if open == nil && v.Outcome == engine.Invalid && a.DoubtsStart() {
+		// As in checkReadings, a first read of a used store is not the violation.
+		if v, err = checkOperations(ctx, a, reading.IfInUse(), o); err != nil {
+			return nil, err
 		}
-		if l, err := linearizability.Check(ctx, register, h, linearizability.Options{NoExplanation: true}); err != nil || l.Outcome != engine.Valid {
-			return nil, account.NoClients(h, o.Model.String())
+		if v.Outcome != engine.Invalid {
+			open = a.AskAboutOld()
 		}
 	}
-	v.assumptions = new(a.Assumptions(usual))
-	var used *OperationsVerdict
-	why := a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
-		other, err := checkOperations(ctx, a, a.Read(h, answers), o)
-		if err != nil {
-			return engine.Undecided, err
-		}
-		if answers == usual.Answers.IfInUse() {
-			used = other
-			used.assumptions = new(a.Assumptions(account.Reading{Answers: answers}))
-		}
-		return other.Outcome, nil
-	})
-	if why != "" {
-		v.Outcome, v.Violation, v.Why = engine.Undecided, nil, why
-		return v, nil
-	}
-	// As in checkReadings, a first read of a used store is not the violation.
-	if used != nil {
-		return used, nil
+	v.assumptions = new(a.Assumptions(""))
+	switch unobserved := a.Unobserved(); {
+	case open != nil:
+		v.Outcome, v.Violation, v.Why = engine.Undecided, nil, account.Why(open)
+		v.questions = &open
+	case v.Outcome != engine.Valid:
+	case h.Anonymous && !isLinearizable(ctx, h, o): // only that implies the model for any sessions
+		return nil, account.NoClients(h, o.Model.String())
+	case unobserved != "":
+		v.Outcome, v.Why = engine.Undecided, unobserved
+		v.isUnobserved = true
 	}
 	return v, nil
+}
+
+// isLinearizable reports whether h is a linearizable history of registers.
+func isLinearizable(ctx context.Context, h *history.History, o OperationsOptions) bool {
+	register, err := model.New("register", model.Options{Init: o.Init, HasInit: !o.Init.IsNil()})
+	if err != nil {
+		return false
+	}
+	v, err := linearizability.Check(ctx, register, h, linearizability.Options{NoExplanation: true})
+	return err == nil && v.Outcome == engine.Valid
 }

@@ -24,7 +24,9 @@ type Verdict struct {
 	Certified bool
 	// Why gives the reason if the outcome is Undecided or not certified.
 	Why string
-	// Assumptions lists what the reader and the model dropped or guessed. The
+	// Questions are what the user has to answer, if that is why a level is undecided.
+	Questions []history.Question
+	// Assumptions lists what the reader and the model dropped, and the stated answers. The
 	// outcome holds under these assumptions.
 	Assumptions []history.Assumption
 	// Levels has the outcomes of all levels of the model. If one level implies

@@ -9,8 +9,8 @@ import (
 // updates are the functions that change the system. By default, their results are not examined.
 var updates = []string{"add", "broadcast", "enqueue", "insert", "transfer", "write"}
 
-// runReadings checks the default reading of h, and compares its outcome with those
-// of the other readings that h supports.
+// runReadings checks h as the user has stated it. It asks if a question is open, or if only
+// a used store explains a violation.
 func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 	if h.Anonymous && c == &kafka {
 		return Verdict{}, account.NoClients(h, c.name)
@@ -22,7 +22,7 @@ func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 	if err != nil {
 		return Verdict{}, err
 	}
-	usual, examined := a.Read(h, a.Default()), make([]bool, len(h.Operations))
+	usual, examined := a.Read(h), make([]bool, len(h.Operations))
 	v, err := c.runReading(a, usual, o, examined)
 	if err != nil {
 		return Verdict{}, err
@@ -35,19 +35,19 @@ func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 	if c == &jepsenBank && o.Total == nil {
 		a.Assume(0, "the first read shows the total; --total sets it")
 	}
-	shown := usual
-	why := a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
-		reading := a.Read(h, answers)
-		other, err := c.runReading(a, reading, o, examined)
-		// The default reading blames the first reads of a used store, which may be right.
-		if answers == usual.Answers.IfInUse() && other.Outcome == engine.Invalid {
-			v, shown = other, reading
+	open := a.Questions()
+	if open == nil && v.Outcome == engine.Invalid && a.DoubtsStart() {
+		// The empty store blames the first reads of a used one, which may be right.
+		if v, err = c.runReading(a, usual.IfInUse(), o, examined); err != nil {
+			return Verdict{}, err
 		}
-		return other.Outcome, err
-	})
-	v.Assumptions = append(a.Assumptions(shown), v.Assumptions...)
-	if why != "" {
-		v.Outcome, v.Why, v.Findings, v.Omitted = engine.Undecided, why, nil, 0
+		if v.Outcome != engine.Invalid {
+			open = a.AskAboutOld()
+		}
+	}
+	v.Assumptions = append(a.Assumptions(""), v.Assumptions...)
+	if open != nil {
+		return Verdict{Outcome: engine.Undecided, Why: account.Why(open), Questions: open, Assumptions: v.Assumptions}, nil
 	}
 	return v, nil
 }

@@ -54,7 +54,7 @@ func TestUsedStores(t *testing.T) {
 				return v
 			}
 			h := oneByOne(t, c.healthy)
-			require.Contains(t, expect(engine.Undecided, h, "").Why, "--reading initial=inferred")
+			require.Contains(t, expect(engine.Undecided, h, "").Why, "initial=inferred")
 			expect(engine.Valid, h, "initial=inferred")
 			expect(engine.Invalid, h, "initial=default")
 			h.StartsEmpty = true

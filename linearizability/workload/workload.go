@@ -51,6 +51,8 @@ type Verdict struct {
 	// Why then gives the reason.
 	Outcome engine.Outcome
 	Why     string
+	// Questions are what the user has to answer, if that is why it is Undecided.
+	Questions []history.Question
 	// Findings are the violations, at most MaxFindings, and Omitted counts the
 	// rest. There are findings if and only if the Outcome is Invalid.
 	Findings []Finding
@@ -136,17 +138,7 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 	if h.Untimed && !c.untimed {
 		return Verdict{}, &history.Error{Name: h.Name, Msg: fmt.Sprintf("the history has no real-time order, which the check %s needs: expected invocations and completions", c.name)}
 	}
-	v, err := c.runReadings(h, o)
-	if err != nil || v.Outcome != engine.Undecided {
-		return v, err
-	}
-	v.Why = account.AskAtOnce(v.Why, h.Readings, func(readings history.Readings) string {
-		answered := *h
-		answered.Readings = readings
-		other, _ := c.runReadings(&answered, o) // an error is no question
-		return other.Why
-	})
-	return v, nil
+	return c.runReadings(h, o)
 }
 
 // runReading checks one reading of a history, and marks the results that it examines.

@@ -113,7 +113,7 @@ func TestChecksTakeAnyValues(t *testing.T) {
 			return rapid.SampledFrom(functions).Draw(t, "f"), anyValue(t, 3), anyValue(t, 3)
 		})
 		for _, name := range Names() {
-			c, h := mustNew(t, name), &history.History{Readings: "defaults"}
+			c, h := mustNew(t, name), &history.History{Readings: "initial=default,results=ignored,replies=literal,scopes=ignored,add-results=ignored"}
 			matters := false // an unknown operation has a value, and has not failed
 			for _, op := range all.Operations {
 				if known := c.(*check).functions; known == nil || slices.Contains(known, op.F) {

@@ -45,6 +45,7 @@ var thirdParty = map[string][]string{
 	"linearizability":                        {"github.com/anishathalye/porcupine"},
 	"linearizability/engine/wgl":             {"github.com/anishathalye/porcupine"},
 	"faulttest":                              {"github.com/anishathalye/porcupine"},
+	"internal/table":                         {"golang.org/x/text"},
 	"explore/rapidtest":                      {"pgregory.net/rapid"},
 	"explore/evidence/evidencetest":          {"github.com/stretchr/testify"},
 	"rsm/replog/logtest":                     {"github.com/stretchr/testify"},

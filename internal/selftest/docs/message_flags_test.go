@@ -76,7 +76,7 @@ func (c *command) takes(name string) bool {
 
 var (
 	// readers are the commands that read a history, and checkers those that check it.
-	readers  = []string{"history check", "history shrink", "history visualize", "history convert", "history stats"}
+	readers  = []string{"history check", "history shrink", "history visualize", "history convert"}
 	checkers = readers[:3]
 	loaders  = []string{"spec check", "spec eval", "spec prove", "spec trace"}
 )
@@ -100,34 +100,32 @@ var printedBy = map[string][]string{
 	"cmd/tenet/node_members.go":  {"node"},
 	"cmd/tenet/report.go":        checkers,
 	"cmd/tenet/shrink.go":        {"history shrink"},
-	"cmd/tenet/stats.go":         {"history stats"},
 	"cmd/tenet/transactions":     {"history check"},
 	"cmd/tenet/visualize.go":     {"history visualize"},
 	"cmd/tenet/workload.go":      {"history check"},
 
-	"bench/kv/main.go":                 {"kv"},
-	"detector/quality/":                {"detector"},
-	"explore/evidence/rules.go":        {"verify"},
-	"faulttest/checker.go":             {"history check"},
-	"internal/creation/":               {"node"},
-	"internal/table/number.go":         {"detector", "scale"},
-	"internal/table/time.go":           readers,
-	"internal/unblock/files.go":        {"kv"}, // they name the flags of the node that is unblocked
-	"kv/server/":                       {"kv"},
-	"linearizability/":                 checkers,
-	"linearizability/follow/":          {"history check"},
-	"linearizability/format/":          readers,
-	"linearizability/format/draft.go":  checkers,
-	"linearizability/format/review.go": checkers,
-	"lock/client/longest.go":           {"lock"},
-	"lock/locktest/":                   {"explore lock"},
-	"raft/rafttest/":                   {"simulate raft"},
-	"replicated/internal/offline/":     {"node"},
-	"scale/":                           {"scale"},
-	"tla/":                             loaders,
-	"tla/check/":                       {"spec check"},
-	"tla/errors.go":                    {"spec check"},
-	"tla/internal/paged/":              {"spec check"},
+	"bench/kv/main.go":                {"kv"},
+	"detector/quality/":               {"detector"},
+	"explore/evidence/rules.go":       {"verify"},
+	"faulttest/checker.go":            {"history check"},
+	"internal/creation/":              {"node"},
+	"internal/table/number.go":        {"detector", "scale"},
+	"internal/table/time.go":          readers,
+	"internal/unblock/files.go":       {"kv"}, // they name the flags of the node that is unblocked
+	"kv/server/":                      {"kv"},
+	"linearizability/":                checkers,
+	"linearizability/follow/":         {"history check"},
+	"linearizability/format/":         readers,
+	"linearizability/format/draft.go": checkers,
+	"lock/client/longest.go":          {"lock"},
+	"lock/locktest/":                  {"explore lock"},
+	"raft/rafttest/":                  {"simulate raft"},
+	"replicated/internal/offline/":    {"node"},
+	"scale/":                          {"scale"},
+	"tla/":                            loaders,
+	"tla/check/":                      {"spec check"},
+	"tla/errors.go":                   {"spec check"},
+	"tla/internal/paged/":             {"spec check"},
 }
 
 // foreignFlags has the flags of other programs that messages name.

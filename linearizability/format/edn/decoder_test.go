@@ -37,7 +37,7 @@ var values = []struct {
 	{"##Inf", history.Float(math.Inf(1))}, {"##-Inf", history.Float(math.Inf(-1))}, {"##NaN", history.Float(math.NaN())},
 	{"1/2", history.Float(0.5)}, {"-4/2", i(-2)}, {"+1/4", history.Float(0.25)},
 	{`""`, s("")}, {`"a b"`, s("a b")}, {`"\t\r\n\\\"\b\f\/"`, s("\t\r\n\\\"\b\f/")}, {"\"two\nlines\"", s("two\nlines")},
-	{`"\u00e9\ud83d\ude00"`, s("é😀")}, {`"\ud800x"`, s("\ufffdx")}, {`"é"`, s("é")},
+	{`"\u00e9\ud83d\ude00"`, s("é😀")}, {`"é"`, s("é")},
 	{`\a`, s("a")}, {`\newline`, s("\n")}, {`\space`, s(" ")}, {`\tab`, s("\t")}, {`\return`, s("\r")}, {`\u0041`, s("A")},
 	{`\formfeed`, s("\f")}, {`\backspace`, s("\b")}, {`\(`, s("(")}, {`\\`, s("\\")}, {`\;`, s(";")}, {`\é`, s("é")}, {`\u`, s("u")}, {`\,`, s(",")},
 	{":a", k("a")}, {":a/b", k("a/b")}, {":r?", k("r?")}, {":1", k("1")}, {":a.b-c*", k("a.b-c*")},
@@ -68,6 +68,12 @@ func TestDecode(t *testing.T) {
 		require.NoError(t, err, c.text)
 		require.Equal(t, c.want, got, c.text)
 	}
+}
+
+// To replace it would make different values equal.
+func TestHalfOfASurrogatePair(t *testing.T) {
+	_, err := edn.Decode([]byte(`"\ud800x"`))
+	require.ErrorContains(t, err, "half of a surrogate pair")
 }
 
 // A read of the stream may end after any byte.

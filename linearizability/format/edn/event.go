@@ -40,6 +40,16 @@ func (d *Decoder) DecodeEvent(e *history.Event) error {
 	return d.w.EndForm()
 }
 
+// DecodeEntries is like DecodeRecord, but returns a map as its entries. Any other form is
+// returned as other, with no entries.
+func (d *Decoder) DecodeEntries() (entries []history.Entry, other history.Value, line int, err error) {
+	v, line, err := d.DecodeRecord()
+	if err != nil || v.Kind() != history.KindMap {
+		return nil, v, line, err
+	}
+	return v.Entries(), history.Nil, line, nil
+}
+
 // DecodeRecord returns the next form of a stream, or of a vector or list around
 // all forms, and the line where it begins. It drops the tag of a record. It
 // returns io.EOF after the last form.

@@ -1,7 +1,6 @@
 package edn
 
 import (
-	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
@@ -19,4 +18,4 @@ func (d *Decoder) string() (history.Value, error) {
 	return v, nil
 }
 
-func (d *Decoder) stringBytes() ([]byte, error) { return d.w.String(scan.EDNString, &d.text) }
+func (d *Decoder) stringBytes() ([]byte, error) { return d.w.String(&d.text) }

@@ -1,20 +1,18 @@
 // Package account stands between a history and every check, so that each
-// recorded value is used or listed.
+// recorded value is used, listed or asked about.
 //
 // An [Account] observes each operation. A model does not declare what it ignores:
 // the account decodes the operation with and without a value, and the value is
 // dropped if the actions are equal. A dropped value, or a reader's
-// [history.Hint], may raise a question of [history.Questions]. The check then
-// decides the default [Reading], and [Account.Compare] has it decide the others
-// that the history supports.
+// [history.Hint], raises a question that the user has to answer. So
+// [Account.Questions] depend on no search.
 //
-// A violation must rest on no guess. So it passes [Account.Compare], which tries other
-// keys and meanings, and [Account.DoubtViolation], which tries other initial states.
-// [AskAtOnce] then sees to it that each answer to a question gives a verdict.
+// A check has no verdict while a question is open. Otherwise it decides the one
+// [Reading] that the answers give. Only the initial state is asked about later,
+// if a violation depends on it: see [Account.MayBeInUse].
 package account
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -30,23 +28,24 @@ import (
 type Subject struct {
 	// Model decodes the operations, if the check has a model.
 	Model model.Model
-	// Infer allows the model to infer its initial state.
-	Infer bool
+	// OwnStart is true if the check does not take its initial state from Model.
+	OwnStart bool
 	// Updates lists the functions whose results a workload check never examines.
 	// It is nil for other checks.
 	Updates []string
 	// Counter is true for a workload check that can examine the results of additions.
 	Counter bool
-	// StartsEmpty is history.History.StartsEmpty. Of sets it.
+	// Stream is true if the check cannot move an operation to another key.
+	Stream bool
+	// StartsEmpty and Missing are as in history.History. Of sets them.
 	StartsEmpty bool
+	Missing     history.Value
 }
 
 // Account is what the operations of one history have shown so far.
 type Account struct {
 	subject Subject
-	// stated has the user's answers. In chosen, an answer that refines another is
-	// replaced by that one.
-	stated, chosen history.Readings
+	answers Answers
 	// builtIn is the name of the model, if package model defines it.
 	builtIn string
 	// defaults is that model without the user's options.
@@ -57,24 +56,22 @@ type Account struct {
 	functions []*function // in the order of their first calls
 	byName    map[string]*function
 	hints     [history.HintResult + 1]hinted
-	counter   counterEvidence
 	replies   replyEvidence
-	scopes    scopeEvidence
-	arguments argumentKeys
+	sight     sightEvidence
+	// sum is an addition that may return the counter's value. loneSum is one whose
+	// only value may be that or its amount.
+	sum, loneSum *history.Operation
+	// hasWideSum is true if an addition returns an integer other than 0 and 1.
+	hasWideSum bool
+	// ignoredArgument is a call whose argument the model ignores.
+	ignoredArgument *history.Operation
 	// foundOld is set by FoundOld.
 	foundOld *Old
-	// ones is true if a dropped result is 1, so that 0 may be its opposite.
-	ones bool
-	// lastWrite is the key and value of the last write, and swaps is true if a write
-	// has returned the value before it.
-	lastWrite history.Entry
-	swaps     bool
 	// repairs is true if the model needs the result of an operation in another form.
 	repairs bool
 
 	statuses  [history.Fail + 1]int
 	firstLine [history.Fail + 1]int32 // of each status
-	sight     sightEvidence
 	// anyValue is true if an operation has an argument. For a model that is not
 	// built in, a result counts too.
 	anyValue       bool
@@ -83,40 +80,45 @@ type Account struct {
 	scratch        history.Operation
 }
 
-// hinted describes the operations with one hint.
+// hinted has examples of the operations with one hint.
 type hinted struct {
 	// first is any of them, and open one whose outcome the format does not define.
 	first, open *history.Operation
-	// weakens is true if the other reading may remove a constraint of an open one.
-	weakens bool
 }
 
 // New returns an empty account of the named input.
-func New(name string, chosen history.Readings, s Subject) (*Account, error) {
+func New(name string, stated history.Readings, s Subject) (*Account, error) {
+	if err := stated.Validate(); err != nil {
+		return nil, err
+	}
 	// Jepsen's tests open the accounts of a bank before the history begins.
 	if s.Model != nil && s.Model.Shape() == model.Bank {
 		s.StartsEmpty = false
 	}
-	a := &Account{subject: s, stated: chosen, chosen: withoutRefinements(chosen), listed: history.History{Name: name}, byName: map[string]*function{}}
+	a := &Account{subject: s, answers: answersOf(stated), listed: history.History{Name: name}, byName: map[string]*function{}}
 	if s.Model != nil {
 		if m, err := model.New(s.Model.Name(), model.Options{}); err == nil && reflect.TypeOf(m) == reflect.TypeOf(s.Model) {
 			a.builtIn = m.Name()
 			a.defaults = m
 		}
 	}
-	return a, chosen.Validate()
+	if s.Stream && a.answers.scopes == "keys" {
+		return nil, a.errorf(0, "--reading scopes=keys needs the whole history: use --independent on a stream")
+	}
+	return a, a.checkStart()
 }
 
 // Of returns the account of a whole history, and the history to pass to Read.
 // It does not change h.
 func Of(h *history.History, s Subject) (*Account, *history.History, error) {
 	s.StartsEmpty = h.StartsEmpty
+	s.Missing = h.Missing
 	a, err := New(h.Name, h.Readings, s)
 	if err != nil {
 		return nil, nil, err
 	}
-	a.arguments.mayRewrite = true
-	a.listed.Assumptions, a.listed.OneValue = slices.Clone(h.Assumptions), h.OneValue
+	a.listed.Assumptions = slices.Clone(h.Assumptions)
+	a.listed.OneValue = h.OneValue
 	if h, err = a.prepare(h); err != nil {
 		return nil, nil, err
 	}
@@ -139,36 +141,46 @@ func (a *Account) Observe(op *history.Operation) error {
 	if int(op.Status) >= len(a.statuses) || int(op.Hint) >= len(a.hints) {
 		return a.errorf(op.CallLine, "%s has the status %d and the hint %d: expected constants of package history", op.F, op.Status, op.Hint)
 	}
-	a.statuses[op.Status]++
-	if h := &a.hints[op.Hint]; op.Hint != history.NoHint {
-		keep(&h.first, op)
-		if !op.Defined {
-			keep(&h.open, op)
-			h.weakens = h.weakens || op.Status == history.OK || op.Hint == history.HintFailed
-		}
-	}
-	if a.firstLine[op.Status] == 0 {
-		a.firstLine[op.Status] = op.CallLine
-	}
+	a.observeOutcome(op)
+	a.observeKey(op)
 	a.observeSight(op)
-	if !a.keyed || !a.keyless {
-		if a.keyed, a.keyless = a.keyed || !op.Key.IsNil(), a.keyless || op.Key.IsNil(); a.keyed && a.keyless {
-			a.Assume(0, "only some operations have a key (see line %d); those without a key are checked together as a separate object", op.CallLine)
-		}
-	}
-	a.observeReply(op)
-	a.scopes.observe(op)
-	a.observeKeys(op)
+	f := a.function(op.F)
+	a.observeReply(f, op)
+
 	a.anyValue = a.anyValue || !op.Input.IsNil() || !op.Output.IsNil() && a.builtIn == ""
 	if !a.anyValue && a.writesValue(op) {
 		keep(&a.valueless, op)
 	}
-	if op.Status != history.OK || a.subject.Model == nil && !slices.Contains(a.subject.Updates, op.F) {
+	if op.Status != history.OK || a.subject.Model == nil && !a.isUpdate(op.F) {
 		return nil
 	}
-	f := a.function(op.F)
 	a.observeArgument(f, op)
 	return a.observeResult(f, op)
+}
+
+func (a *Account) observeOutcome(op *history.Operation) {
+	if op.Hint != history.NoHint {
+		keep(&a.hints[op.Hint].first, op)
+	}
+	if op.Hint != history.NoHint && !op.Defined {
+		keep(&a.hints[op.Hint].open, op)
+	}
+	status := a.withOutcome(op).Status
+	a.statuses[status]++
+	if a.firstLine[status] == 0 {
+		a.firstLine[status] = op.CallLine
+	}
+}
+
+func (a *Account) observeKey(op *history.Operation) {
+	if a.keyed && a.keyless {
+		return
+	}
+	a.keyed = a.keyed || !op.Key.IsNil()
+	a.keyless = a.keyless || op.Key.IsNil()
+	if a.keyed && a.keyless {
+		a.Assume(0, "only some operations have a key (see line %d); those without a key are checked together as a separate object", op.CallLine)
+	}
 }
 
 // Complete returns an error if the history has ended without the values that
@@ -184,39 +196,30 @@ func (a *Account) Complete() error {
 	return a.errorf(a.valueless.CallLine, "%s", strings.Join(parts, "; "))
 }
 
+// isUpdate reports whether f is one of Subject.Updates.
+func (a *Account) isUpdate(f string) bool { return slices.Contains(a.subject.Updates, f) }
+
 // writesValue reports whether op makes no sense without an argument.
 func (a *Account) writesValue(op *history.Operation) bool {
 	if a.builtIn == "" {
-		return op.Status == history.OK && slices.Contains(a.subject.Updates, op.F)
+		return op.Status == history.OK && a.isUpdate(op.F)
 	}
-	action, _ := model.Decode(a.subject.Model, op)
-	return (action.Op == model.Write || action.Op == model.Append) && !deletes(op.F)
+	action := a.action(op)
+	return (action.Op == model.Write || action.Op == model.Append) && !a.function(op.F).deletes
 }
 
-// Assumptions lists what the verdict on a reading assumes. Those that another
-// answer could change come first, and what the formats define comes last.
-//
-// A value is listed if it makes no difference to the model, such as the
-// revision of a put, or the length after a push. Empty values, acknowledgments
-// such as "ok", and results that repeat the argument are not listed.
-func (a *Account) Assumptions(r Reading) []history.Assumption {
-	var all history.History
-	for _, q := range a.questions() {
-		// A verdict that the rule for used stores has passed needs no new store.
-		isTried := q.topic == initial && a.MayBeInUse() && !r.Answers.InUse()
-		if q.example != nil && !isTried {
-			stated, _ := a.stated.Answer(topics[q.topic]) // it may refine the reading's answer
-			all.Assumptions = append(all.Assumptions, q.assumption(cmp.Or(stated, r.Answers[q.topic])))
-		}
+// Assumptions lists what a verdict assumes. The user's answers come first, and
+// what the formats define comes last. start describes the initial state, or is "".
+func (a *Account) Assumptions(start string) []history.Assumption {
+	all := history.History{Assumptions: a.statedAssumptions()}
+	if start != "" {
+		all.Assume(0, "%s", start)
 	}
 	if a.ignoresOld() {
 		all.Assume(0, newByConvention)
 	}
-	if r.InitWhy != "" {
-		all.Assume(0, "%s", r.InitWhy)
-	}
 	for _, f := range a.functions {
-		if op := f.dropped; op != nil && !a.readsResults(f, &r.Answers) {
+		if op := f.unchecked; op != nil {
 			all.Assume(int(op.ReturnLine), "the model ignores the results of %s, such as %.60s", op.F, op.Output)
 		}
 	}
@@ -235,35 +238,18 @@ func (a *Account) Assumptions(r Reading) []history.Assumption {
 	return all.Assumptions
 }
 
-// readsResults reports whether the answer about results gives those of f a meaning.
-func (a *Account) readsResults(f *function, answers *Answers) bool {
-	switch answers[results] {
-	case "outcome":
-		return f.telling != nil || f.existed != nil || a.zeroRefuses(f)
-	case "previous":
-		return f.swaps != nil || f.expected != nil
-	case "token":
-		return f.tokens.first != nil
-	}
-	return false
-}
-
 // NothingSucceeded is the reason why a history without an observation is undecided.
 func NothingSucceeded(what string) string {
 	return "no " + what + " succeeded, so there is nothing to check"
 }
-
-// allSkipped is the reason why a history is undecided if a model of the user's
-// makes no use of the operations that succeeded.
-const allSkipped = "the model ignores every operation that succeeded, so there is nothing to check: " +
-	"its Decode must set Action.Op, for example to model.Other, and Action.Known"
 
 // NothingKnown is the reason why a history is undecided if none of its actions
 // has a known outcome.
 func (a *Account) NothingKnown() string {
 	// A built-in model skips only calls that did nothing, such as a refused acquire.
 	if a.statuses[history.OK] > 0 && !isOfPackageModel(a.subject.Model) {
-		return allSkipped
+		return "the model ignores every operation that succeeded, so there is nothing to check: " +
+			"its Decode must set Action.Op, for example to model.Other, and Action.Known"
 	}
 	return NothingSucceeded("operation")
 }

@@ -68,7 +68,6 @@ func TestSumsAgainstAllOrders(t *testing.T) {
 
 func TestRepeatedNumberInALongHistoryIsCertified(t *testing.T) {
 	h := increments(rand.New(rand.NewPCG(1, 1)), 10_000, 9000, 1)
-	h.Readings = ""
 	v := must(linearizability.Check(t.Context(), must(model.New("counter", model.Options{})), h, linearizability.Options{}))
 	require.Equal(t, engine.Invalid, v.Outcome)
 	require.True(t, v.Certified, v.Why)

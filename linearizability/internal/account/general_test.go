@@ -31,6 +31,7 @@ type answer struct {
 	outcome     engine.Outcome
 	why         string
 	assumptions []history.Assumption
+	questions   []history.Question
 }
 
 func must[T any](v T, err error) T {
@@ -48,22 +49,22 @@ func decide(t *testing.T, check string, h *history.History) answer {
 		var v *linearizability.Verdict
 		if v, err = linearizability.Check(t.Context(), must(model.New(check, model.Options{})), h, linearizability.Options{Memory: -1}); err == nil {
 			require.Equal(t, v.Outcome != engine.Undecided, v.Certified, v.Why)
-			return answer{v.Outcome, v.Why, v.Assumptions}
+			return answer{v.Outcome, v.Why, v.Assumptions, v.Questions}
 		}
 	case slices.Contains(workload.Names(), check):
 		var v workload.Verdict
 		if v, err = must(workload.New(check)).Run(h, workload.Options{}); err == nil {
-			return answer{v.Outcome, v.Why, v.Assumptions}
+			return answer{v.Outcome, v.Why, v.Assumptions, v.Questions}
 		}
 	case check == "cc":
 		var v *transaction.OperationsVerdict
 		if v, err = transaction.CheckOperations(t.Context(), h, transaction.OperationsOptions{Model: causal.CC}); err == nil {
-			return answer{v.Outcome, v.Why, v.Assumptions()}
+			return answer{v.Outcome, v.Why, v.Assumptions(), v.Questions()}
 		}
 	default:
 		var v *transaction.Verdict
 		if v, err = transaction.Check(t.Context(), h, transaction.Options{Model: must(transaction.ParseModel(check))}); err == nil {
-			return answer{v.Outcome, v.Why, v.Assumptions}
+			return answer{v.Outcome, v.Why, v.Assumptions, v.Questions}
 		}
 	}
 	return answer{why: err.Error()}
@@ -71,22 +72,22 @@ func decide(t *testing.T, check string, h *history.History) answer {
 
 // decideFile checks a whole file and, if package follow can check it, its stream.
 func decideFile(t *testing.T, check string, f format.Format, file, readings string) []answer {
-	h, _, err := format.Read(t.Context(), strings.NewReader(file), "sample", format.Options{Format: f})
+	options := format.Options{Format: f, Readings: history.Readings(readings)}
+	h, _, err := format.Read(t.Context(), strings.NewReader(file), "sample", options)
 	if err != nil {
 		return []answer{{why: err.Error()}}
 	}
-	h.Readings = history.Readings(readings)
 	whole := decide(t, check, h)
-	events, err := format.NewReader(t.Context(), strings.NewReader(file), "sample", format.Options{Format: f})
+	events, err := format.NewReader(t.Context(), strings.NewReader(file), "sample", options)
 	if err != nil || !slices.Contains(model.Names(), check) {
 		return []answer{whole}
 	}
-	c := must(follow.New(must(model.New(check, model.Options{})), follow.Options{Readings: h.Readings}))
+	c := must(follow.New(must(model.New(check, model.Options{})), follow.Options{Readings: h.Readings, StartsEmpty: h.StartsEmpty, Missing: h.Missing}))
 	if err := follow.Follow(t.Context(), c, events, follow.Loop{All: true}); err != nil {
 		return []answer{whole, {why: "follow: " + err.Error()}}
 	}
 	s := c.Status()
-	return []answer{whole, {s.Outcome, "follow: " + s.Why, s.Assumptions}}
+	return []answer{whole, {s.Outcome, "follow: " + s.Why, s.Assumptions, s.Questions}}
 }
 
 // TestEveryResultIsUsedOrListed replaces each result with values that no sample has.
@@ -99,8 +100,15 @@ func TestEveryResultIsUsedOrListed(t *testing.T) {
 			}
 			for _, foreign := range []history.Value{history.Int(987654), text("v987654"), history.List(history.Int(987654))} {
 				changed := slices.Clone(calls)
+				for j := range changed { // so that the list has no other example to name
+					if check == "counter" && !changed[j].reads() {
+						changed[j].output = history.Nil
+					}
+				}
 				changed[i].output = foreign
-				if a := decide(t, check, historyOf(changed)); a.outcome == engine.Valid {
+				h := historyOf(changed)
+				h.Readings = "results=ignored,add-results=ignored"
+				if a := decide(t, check, h); a.outcome == engine.Valid {
 					assert.Contains(t, fmt.Sprint(a.assumptions), "987654", "%s: %s %s -> %s", check, c.f, c.input, foreign)
 				}
 			}
@@ -114,7 +122,7 @@ func TestEveryFieldIsUsedOrListed(t *testing.T) {
 	for _, field := range []string{"color", "old", "new", "latency"} {
 		s := spelling{change: func(_ call, r record) { r[field] = history.Int(987654) }}
 		for _, f := range []format.Format{format.CallsCSV, format.CallsJSON, format.JepsenEDN, format.JepsenJSON, format.KVLog} {
-			for _, a := range decideFile(t, "register", f, layouts[f]("register", calls, s), "") {
+			for _, a := range decideFile(t, "register", f, layouts[f]("register", calls, s), "fields=ignored") {
 				assert.Equal(t, engine.Valid, a.outcome, a.why)
 				assert.Contains(t, fmt.Sprint(a.assumptions), field, f)
 			}

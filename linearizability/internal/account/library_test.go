@@ -23,7 +23,10 @@ func TestIncrementReturnsANumberTwice(t *testing.T) {
 		c.Invoke("incr", history.Nil, history.Nil)
 		c.OK(history.Int(n))
 	}
-	require.Equal(t, engine.Invalid, decide(t, "counter", r.History()).outcome)
+	h := r.History()
+	require.Contains(t, decide(t, "counter", h).why, "add-results=new")
+	h.Readings = "add-results=new"
+	require.Equal(t, engine.Invalid, decide(t, "counter", h).outcome)
 }
 
 func TestServerWasNeverUp(t *testing.T) {
@@ -39,7 +42,7 @@ func TestServerWasNeverUp(t *testing.T) {
 func TestReadingLeavesTheHistoryUnchanged(t *testing.T) {
 	h := historyOf(parseSample(t, `[write [1 5] [1 5]] [write [2 6] [2 6]] [cas [1 [7 8]] 0] [read [1 nil] [1 5]]`))
 	before := slices.Clone(h.Operations)
-	require.Contains(t, decide(t, "cas-register", h).why, "valid with --reading results=outcome")
+	require.Contains(t, decide(t, "cas-register", h).why, "results=outcome")
 	h.Readings = "results=outcome"
 	require.Equal(t, engine.Valid, decide(t, "cas-register", h).outcome)
 	require.Equal(t, before, h.Operations)
@@ -77,20 +80,6 @@ func TestFollowDoubtsALateInitialValue(t *testing.T) {
 	}
 }
 
-func TestLibraryComparesBackwardTimes(t *testing.T) {
-	const joined = `{:type :invoke :f :write :value 1 :process 0 :time 30} {:type :ok :f :write :value 1 :process 0 :time 40}
-		{:type :invoke :f :write :value 2 :process 1 :time 10} {:type :ok :f :write :value 2 :process 1 :time 20}`
-	outcome := func(file string) (engine.Outcome, error) {
-		return format.Decide(format.Options{}, func(o format.Options) (*history.History, error) {
-			h, _, err := format.Read(t.Context(), strings.NewReader(file), "sample", o)
-			return h, err
-		}, func(h *history.History) (engine.Outcome, error) { return decide(t, "register", h).outcome, nil })
-	}
-	require.Equal(t, engine.Valid, must(outcome(joined)))
-	_, err := outcome(joined + `{:type :invoke :f :read :process 1 :time 50} {:type :ok :f :read :value 2 :process 1 :time 60}`)
-	require.ErrorContains(t, err, "the time goes back")
-}
-
 func TestRecordedClientKeepsItsLock(t *testing.T) {
 	type step struct {
 		client   int
@@ -123,7 +112,7 @@ func TestRecordedClientKeepsItsLock(t *testing.T) {
 func TestAssumptionsThatAnAnswerChangesComeFirst(t *testing.T) {
 	const file = "client,op,key,value,error,color,start,end\n1,get,x,,not found,red,1,2\n1,put,x,1,,red,3,4\n1,get,x,1,,red,5,6\n"
 	var texts []string
-	for _, a := range decideFile(t, "kv", format.CallsCSV, file, "")[0].assumptions {
+	for _, a := range decideFile(t, "kv", format.CallsCSV, file, "not-found=ignored,fields=ignored")[0].assumptions {
 		texts = append(texts, a.String())
 	}
 	require.Equal(t, []string{

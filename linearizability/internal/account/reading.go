@@ -8,57 +8,65 @@ import (
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
+// This file applies the user's answers to the operations and the model.
+
 // Reading is a history and a model without open questions.
 type Reading struct {
 	Answers Answers
 	History *history.History
 	Model   model.Model
-	// InitWhy gives the reason if the model's initial state was inferred.
+	// InitWhy describes the model's initial state, if that is from the history.
 	InitWhy string
 }
 
 // Read returns h as the answers interpret it. Operations keep their positions,
 // and are copied only if one changes.
-func (a *Account) Read(h *history.History, answers Answers) Reading {
-	r := Reading{Answers: answers, History: a.rewriteAll(h, &answers), Model: a.Model(answers)}
-	inferrer, infers := r.Model.(model.Inferrer)
-	if !infers || !a.subject.Infer {
-		return r
+func (a *Account) Read(h *history.History) Reading {
+	r := Reading{Answers: a.answers, History: a.rewriteAll(h), Model: a.Model()}
+	// A model such as etcd defines its initial state as the one that the history shows.
+	if _, isValued := r.Model.(valued); !isValued && !a.subject.OwnStart {
+		return r.Inferred()
 	}
-	inferred, why := inferrer.InferInit(r.History)
-	if why != "" && answers[initial] == "default" && !a.checksSums(&answers) && !a.showsBlankStart(inferred, r.History) {
-		return r
-	}
-	if why != "" && a.declines(inferred, &r) {
-		return r
-	}
-	r.Model, r.InitWhy = inferred, why
 	return r
 }
 
-// Model returns the model of a reading, without an inferred initial state.
-func (a *Account) Model(answers Answers) model.Model {
-	if a.builtIn == "mutex" && answers[results] == "token" {
+// Model returns the model that the answers ask for.
+func (a *Account) Model() model.Model {
+	if a.builtIn == "mutex" && a.answers.results == "token" {
 		if fenced, err := model.New("fenced-mutex", model.Options{}); err == nil {
 			return fenced
 		}
 	}
-	if !a.checksSums(&answers) {
-		return a.subject.Model
+	if a.checksSums() {
+		// InferInit has an effect only if the store may have been in use.
+		return model.WithSums(a.subject.Model, model.Sums{Before: a.answers.addResults == "old", InferInit: true})
 	}
-	return model.WithSums(a.subject.Model, model.Sums{Before: answers[addResults] == "old", InferInit: answers[initial] == "inferred"})
+	return a.subject.Model
 }
 
-func (a *Account) rewriteAll(h *history.History, answers *Answers) *history.History {
+// Sums reports whether additions return the counter's value, and whether that is
+// the value before the addition.
+func (answers Answers) Sums() (returned, before bool) {
+	return answers.addResults != "" && answers.addResults != "ignored", answers.addResults == "old"
+}
+
+// checksSums reports whether the model checks the results of additions.
+func (a *Account) checksSums() bool {
+	returned, _ := a.answers.Sums()
+	return returned && a.builtIn == "counter"
+}
+
+func (a *Account) rewriteAll(h *history.History) *history.History {
 	read := h
 	var op history.Operation
-	everyResult := a.rewritesResults(answers) || answers[replies] == "decoded" || answers[scopes] == "keys"
+	everyOperation := a.rewritesResults() || a.answers.replies == "decoded" || a.splitsKeys()
 	for i := range h.Operations {
-		if !everyResult && h.Operations[i].Hint == history.NoHint {
+		if !everyOperation && h.Operations[i].Hint == history.NoHint {
 			continue
 		}
 		op = h.Operations[i]
-		if a.Rewrite(&op, answers); op == h.Operations[i] {
+		a.Rewrite(&op)
+		if op == h.Operations[i] {
 			continue
 		}
 		if read == h {
@@ -72,56 +80,69 @@ func (a *Account) rewriteAll(h *history.History, answers *Answers) *history.Hist
 	return read
 }
 
-func (a *Account) rewritesResults(answers *Answers) bool {
-	return a.repairs || answers[results] != "ignored" || a.checksSums(answers)
+func (a *Account) rewritesResults() bool {
+	returnsSums, _ := a.answers.Sums()
+	return a.repairs || a.answers.results != "" && a.answers.results != "ignored" || returnsSums && a.isCounter()
 }
 
+func (a *Account) splitsKeys() bool { return a.answers.scopes == "keys" && a.ignoredArgument != nil }
+
 // Rewrite changes an observed operation to what the answers make of it.
-func (a *Account) Rewrite(op *history.Operation, answers *Answers) {
-	if a.arguments.offered() && answers[scopes] == "keys" {
+func (a *Account) Rewrite(op *history.Operation) {
+	if a.splitsKeys() {
 		rewriteKey(op)
 	}
-	if op.Scope != nil && answers[scopes] == "keys" {
-		rewriteScope(op)
-	}
-	if op.Status == history.OK && answers[replies] == "decoded" {
+	if op.Status == history.OK && a.answers.replies == "decoded" {
 		a.rewriteReply(op)
 	}
-	applies := func(hint history.Hint, t topic, answer string) bool {
-		return op.Hint == hint && answers[t] == answer && (!op.Defined || a.isChosen(t, answer))
+	if op.Status == history.OK && a.rewritesResults() {
+		a.rewriteResult(op)
 	}
+	a.rewriteOutcome(op)
+}
+
+// rewriteOutcome applies the answer to the question that the hint of op raises.
+func (a *Account) rewriteOutcome(op *history.Operation) {
+	isAbsent := op.Hint == history.HintAbsent && a.answers.notFound == "absent"
 	switch {
-	case applies(history.HintAbsent, notFound, "absent") && deletes(op.F):
-		a.refuse(op)
-	case applies(history.HintAbsent, notFound, "absent"):
+	case isAbsent && a.function(op.F).deletes:
+		succeed(op, history.Nil)
+		a.applyOutcome(op, notDone)
+	case isAbsent:
 		succeed(op, a.absent())
-	case applies(history.HintRefused, refusals, "false"):
+	case op.Hint == history.HintRefused && a.answers.refusals == "false":
 		a.refuse(op)
-	case applies(history.HintAnswered, errorTexts, "ok"):
-		succeed(op, op.Output)
-	case applies(history.HintFailed, errorFields, "unknown"):
+	case op.Hint == history.HintFailed && a.answers.fail == "unknown":
 		forget(op)
-	case op.Status == history.OK && a.rewritesResults(answers):
-		a.rewriteResult(op, answers)
 	}
+}
+
+// withOutcome returns op, or a copy with the outcome that the user has stated.
+func (a *Account) withOutcome(op *history.Operation) *history.Operation {
+	if op.Hint == history.NoHint {
+		return op
+	}
+	stated := new(*op)
+	a.rewriteOutcome(stated)
+	return stated
 }
 
 func succeed(op *history.Operation, output history.Value) {
 	if op.Status == history.Info {
 		op.Return = op.Call + int64(op.Span)
 	}
-	op.Status, op.Output, op.Hint, op.Span = history.OK, output, history.NoHint, 0
-	op.Defined = false
+	op.Status = history.OK
+	op.Output = output
+	op.Hint, op.Defined, op.Span = history.NoHint, false, 0
 }
 
 // refuse makes op an update that completed without effect.
 func (a *Account) refuse(op *history.Operation) {
-	absent := op.Hint == history.HintAbsent
 	succeed(op, op.Output)
 	switch {
 	case a.HasOwner() || a.builtIn == "semaphore":
 		op.Output = history.Bool(false)
-	case absent || a.function(op.F).conditional:
+	case a.function(op.F).conditional:
 		a.applyOutcome(op, notDone)
 	case a.builtIn == "" && !a.ignores(op, op.Input, history.Bool(false)):
 		op.Output = history.Bool(false)
@@ -130,8 +151,12 @@ func (a *Account) refuse(op *history.Operation) {
 	}
 }
 
+// forget makes the outcome of op unknown.
 func forget(op *history.Operation) {
-	op.Status, op.Output, op.Return, op.Hint = history.Info, history.Nil, history.Never, history.NoHint
+	op.Status = history.Info
+	op.Output = history.Nil
+	op.Return = history.Never
+	op.Hint = history.NoHint
 }
 
 // absent returns the result of a read that finds nothing.
@@ -145,63 +170,119 @@ func (a *Account) absent() history.Value {
 	return history.Nil
 }
 
-func (a *Account) rewriteResult(op *history.Operation, answers *Answers) {
-	f := a.byName[op.F]
-	op.Output = a.repaired(op)
+func (a *Account) rewriteResult(op *history.Operation) {
+	if a.subject.Model == nil && !a.isUpdate(op.F) {
+		return
+	}
+	if repaired := a.repaired(op); repaired != op.Output {
+		op.Output = repaired
+		op.Hint = history.HintResult
+	}
 	switch {
-	case f == nil:
-	case a.checksSums(answers) && op.Output.Kind() == history.KindInt:
-		a.rewriteSum(f, op, answers)
-	case answers[results] == "token" && f.tokens.first != nil && op.Output == history.Int(0): // no token
+	case a.isCounter() && op.Output.Kind() == history.KindInt:
+		a.rewriteSum(op)
+	case a.answers.results == "token" && a.builtIn == "mutex" && acquires(op.F) && op.Output == history.Int(0): // no token
 		op.Output = history.Bool(false)
-	case answers[results] == "outcome":
-		a.applyOutcome(op, a.outcomeOfCall(f, op))
-	case answers[results] == "previous" && a.maySwap(op) && f.swaps != nil && op.Output != op.Input:
-		op.F, op.Input, op.Output = "cas", history.List(cmp.Or(op.Output, a.absent()), op.Input), history.Bool(true)
-	case answers[results] == "previous" && deletes(op.F) && f.swaps != nil && op.Input.IsNil():
-		op.F, op.Input, op.Output = "cas", history.List(cmp.Or(op.Output, a.absent()), a.absent()), history.Bool(true)
-	case answers[results] == "previous" && f.conditional && op.Output != op.Input:
-		if action := a.action(op); action.Op == model.CAS || action.Op == model.Read {
-			op.Output = history.Bool(op.Output == action.A)
+	case a.answers.results == "outcome":
+		a.applyOutcome(op, a.outcomeOfCall(op))
+	case a.answers.results == "previous" && a.canSwap() && !isEcho(op):
+		a.rewritePrevious(op)
+	}
+}
+
+// rewriteSum prepares an addition for a check of its result.
+func (a *Account) rewriteSum(op *history.Operation) {
+	switch {
+	case a.action(op).Op == model.Read:
+	case !isEcho(op):
+		if a.answers.addResults == "ignored" && a.answers.results == "outcome" {
+			a.applyOutcome(op, outcomeOf(op.Output))
 		}
+	case a.answers.addResults == "unit":
+		op.Input = history.Nil
+	case a.listed.OneValue: // the reader has copied the amount
+		op.Output = history.Nil
+	}
+}
+
+// rewritePrevious makes op a compare-and-set that expects the value that op returned.
+func (a *Account) rewritePrevious(op *history.Operation) {
+	f := a.function(op.F)
+	if f.dropped == nil || isAcknowledgment(op.Output) { // the function returns no values
+		return
+	}
+	found := cmp.Or(op.Output, a.absent())
+	switch action := a.action(op); {
+	case f.conditional && (action.Op == model.CAS || action.Op == model.Read):
+		op.Output = history.Bool(op.Output == action.A)
+	case f.deletes && op.Input.IsNil():
+		op.F, op.Input, op.Output = "cas", history.List(found, a.absent()), history.Bool(true)
+	case a.writesValue(op):
+		op.F, op.Input, op.Output = "cas", history.List(found, op.Input), history.Bool(true)
 	}
 }
 
 // outcomeOfCall returns what the result of op says, if the model drops it.
-func (a *Account) outcomeOfCall(f *function, op *history.Operation) outcome {
-	counts := op.Output.Kind() == history.KindInt && f.counts()
+func (a *Account) outcomeOfCall(op *history.Operation) outcome {
+	f := a.function(op.F)
 	switch {
-	case op.Output.IsNil() && op.Hint == history.NoHint && f.nilRefuses():
+	case op.Output.IsNil() && f.nilRefuses():
 		return notDone
-	case isBlank(op.Output), isAcknowledgment(op.Output), op.Output == op.Input && !counts,
-		op.Output == history.Int(0) && !a.zeroRefuses(f), !a.ignores(op, op.Input, history.Nil):
+	case isBlank(op.Output), isAcknowledgment(op.Output), isEcho(op), !a.ignores(op, op.Input, history.Nil):
 		return unrelated
 	}
 	return f.outcomeOf(op.Output)
 }
 
-func (a *Account) applyOutcome(op *history.Operation, o outcome) {
+func (a *Account) applyOutcome(op *history.Operation, says outcome) {
+	deletesKey := a.builtIn == "kv" && a.function(op.F).deletes
 	switch {
-	case o == unrelated:
-	case o == unknown:
+	case says == unrelated:
+	case says == unknown:
 		forget(op)
-	case !a.ignores(op, op.Input, history.Bool(o == done)):
-		op.Output = history.Bool(o == done)
-	case o == done && a.builtIn == "kv" && deletes(op.F):
+	case !a.ignores(op, op.Input, history.Bool(says == done)):
+		op.Output = history.Bool(says == done)
+	case says == done && deletesKey:
 		op.F, op.Output = "delete-existing", history.Bool(true)
-	case o == done:
-	case a.builtIn == "kv" && deletes(op.F): // it found nothing to delete
+	case says == done:
+	case deletesKey: // it found nothing to delete
 		op.F, op.Input, op.Output = "get", history.Nil, a.absent()
 	default:
 		op.Status = history.Fail
 	}
 }
 
-// Rules appends an entry for each kind of operation, which says how the answers and
-// the evidence so far treat it. The entry is empty until such an operation is
-// observed, and keeps its position. A check of the operations so far thus holds
-// for any answers and later evidence that leave its nonempty entries unchanged.
-func (a *Account) Rules(rules []string, answers *Answers) []string {
+// rewriteKey moves the key from the argument of op to its Key.
+func rewriteKey(op *history.Operation) {
+	key, rest, hasKey := splitKey(op.Input)
+	if !hasKey {
+		key, rest = op.Input, history.Nil
+	}
+	// A result such as ["x"] is a collection, and does not repeat the key.
+	mayRepeatKey := op.Output.Len() > 1 || op.Output.Kind() == history.KindMap
+	if again, result, hasKey := splitKey(op.Output); hasKey && again == key && mayRepeatKey {
+		op.Output = result
+	}
+	if !op.Key.IsNil() { // such as a field of a hash
+		key = history.List(op.Key, key)
+	}
+	op.Key, op.Input = key, rest
+}
+
+// splitKey divides a value as --independent does. A list may also have only the key.
+func splitKey(v history.Value) (key, rest history.Value, hasKey bool) {
+	if v.Kind() == history.KindList && v.Len() == 1 {
+		return v.Elems()[0], history.Nil, true
+	}
+	e := history.Event{Type: history.EventOK, Value: v}
+	_ = e.Independent("") // a completion without a key is no error
+	return e.Key, e.Value, !e.Key.IsNil()
+}
+
+// Rules is for a stream, in which a later operation may change what an answer makes of
+// earlier ones. It appends an entry for each kind of result, which says how Rewrite
+// treats it. The entry is empty until such a result is observed, and keeps its position.
+func (a *Account) Rules(rules []string) []string {
 	rule := func(observed, applies bool) {
 		entry := ""
 		if observed {
@@ -209,30 +290,20 @@ func (a *Account) Rules(rules []string, answers *Answers) []string {
 		}
 		rules = append(rules, entry)
 	}
-	sums, _ := a.chosen.Answer(topics[addResults])
-	rules = append(rules, answers[addResults], answers[initial], answers[scopes]) // these affect every operation
-	rule(true, answers[results] == "token")
-	rule(true, sums == "" && a.hasSums())
-	rule(a.hints[history.HintAbsent].first != nil, answers[notFound] == "absent")
-	rule(a.hints[history.HintRefused].first != nil, answers[refusals] == "false")
-	rule(a.hints[history.HintFailed].first != nil, answers[errorFields] == "unknown")
-	rule(a.hints[history.HintAnswered].first != nil, answers[errorTexts] == "ok")
-	for f := range forms {
-		returned, decodes := a.replies.returned[f] != nil, answers[replies] == "decoded" && a.replies.example(f) != nil
-		rule(returned, decodes)
-		if f == quoted || f == envelope {
-			rule(returned, decodes && a.replies.writesIntegers)
+	if a.answers.replies == "decoded" {
+		for f := range forms {
+			isReturned := a.replies.returned[f] != nil
+			rule(isReturned, a.replies.example(f) != nil)
+			rule(isReturned && (f == quoted || f == envelope), a.replies.writesIntegers)
 		}
 	}
-	isOutcome, isPrevious := answers[results] == "outcome", answers[results] == "previous"
 	for _, f := range a.functions {
-		rule(f.sums.results.some, sums == "" && f.sums.likely())
-		rule(true, isPrevious && (f.conditional || f.swaps != nil))
-		rule(f.telling != nil || f.existed != nil || f.affirms, isOutcome)
-		rule(f.zero != nil, isOutcome && a.zeroRefuses(f))
-		rule(f.empty != nil, isOutcome && f.nilRefuses())
-		rule(f.echoesZero, isOutcome && f.counts() && a.zeroRefuses(f))
-		rule(f.echoesOne, isOutcome && f.counts())
+		switch a.answers.results {
+		case "outcome":
+			rule(f.empty != nil, f.nilRefuses())
+		case "previous":
+			rule(f.empty != nil, f.dropped != nil)
+		}
 	}
 	return rules
 }

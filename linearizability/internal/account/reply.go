@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -26,7 +27,8 @@ const (
 )
 
 var (
-	nullWords    = []string{"(nil)", "<nil>", "nil", "(null)", "null", "none", `\N`, "undefined", "NaN", "N/A", "not found", "not_found", "key not found", "redis: nil"}
+	nullWords = []string{"(nil)", "<nil>", "nil", "(null)", "null", "none", `\N`, "undefined", "NaN", "N/A", "not found", "not_found", "key not found", "redis: nil",
+		"<none>", "missing", "absent", "Optional.empty"}
 	errorWords   = strings.Fields("ERR error exception READONLY MOVED LOADING CLUSTERDOWN MASTERDOWN TRYAGAIN NOREPLICAS OOM SERVER_ERROR timeout timed deadline unavailable connection")
 	valueNames   = strings.Fields("value val data result count counter total String Int64")
 	integerReply = regexp.MustCompile(`^(?:\(integer\) |UPDATE |DELETE |INSERT 0 )(-?\d+)$`)
@@ -34,6 +36,13 @@ var (
 
 func isAnyOf(word string, words []string) bool {
 	return slices.ContainsFunc(words, func(w string) bool { return len(w) == len(word) && strings.EqualFold(w, word) })
+}
+
+// isNumbered reports whether text is one word that ends with a digit, as most values are
+// and no printed reply is.
+func isNumbered(text string) bool {
+	last := text[len(text)-1]
+	return '0' <= last && last <= '9' && !strings.ContainsFunc(text, unicode.IsSpace)
 }
 
 // decodeReply returns the form of v, and the value that v would stand for.
@@ -46,6 +55,9 @@ func decodeReply(v history.Value) (form, history.Value) {
 		return sentinel, history.Nil
 	}
 	if !isText {
+		return plain, v
+	}
+	if isNumbered(text) {
 		return plain, v
 	}
 	if isAnyOf(text, nullWords) {
@@ -61,6 +73,13 @@ func decodeReply(v history.Value) (form, history.Value) {
 		}
 	}
 	return plain, v
+}
+
+// IsPrintedReply reports whether a result would raise the question "replies" unless an
+// argument has the same form.
+func IsPrintedReply(v history.Value) bool {
+	f, _ := decodeReply(v)
+	return f != plain && f != sentinel
 }
 
 func decodeEnvelope(v history.Value) (form, history.Value) {
@@ -101,13 +120,13 @@ type replyEvidence struct {
 	writtenSentinels []history.Value
 }
 
-func (a *Account) observeReply(op *history.Operation) {
-	if (a.builtIn == "" || a.builtIn == "etcd") && !slices.Contains(a.subject.Updates, op.F) {
+func (a *Account) observeReply(called *function, op *history.Operation) {
+	if (a.builtIn == "" || a.builtIn == "etcd") && !a.isUpdate(op.F) {
 		return
 	}
 	r := &a.replies
 	switch {
-	case a.builtIn == "kv" && deletes(op.F):
+	case a.builtIn == "kv" && called.deletes:
 		r.deleted = true
 	case a.builtIn == "kv" && a.action(op).Op == model.Read:
 		r.readNil = r.readNil || op.Output.IsNil()
@@ -143,7 +162,8 @@ func (r *replyEvidence) observeArgument(v history.Value) {
 func (a *Account) mayDecode(op *history.Operation, f form) bool {
 	if f == sentinel {
 		mayLackValue := a.builtIn == "kv" || a.isContainer()
-		if !mayLackValue || op.Output == a.absent() || slices.Contains(a.replies.writtenSentinels, op.Output) {
+		readsAsMissing := a.builtIn == "kv" && op.Output == history.String("") && a.AllowsBlank(op.Output)
+		if !mayLackValue || readsAsMissing || op.Output == a.absent() || slices.Contains(a.replies.writtenSentinels, op.Output) {
 			return false
 		}
 	}
@@ -156,19 +176,6 @@ func (a *Account) mayDecode(op *history.Operation, f form) bool {
 // isContainer reports whether the model chooses the value that a removal returns.
 func (a *Account) isContainer() bool {
 	return strings.HasSuffix(a.builtIn, "queue") || a.builtIn == "stack"
-}
-
-func (a *Account) replyQuestion() question {
-	q := question{topic: replies, usual: "literal"}
-	for f := range sentinel {
-		q.example = cmp.Or(q.example, a.replies.example(f))
-	}
-	when := always
-	if q.example == nil {
-		q.example, when = a.replies.example(sentinel), ifInvalid
-	}
-	q.offer("decoded", when, true)
-	return q
 }
 
 // example returns a result of the form f, or nil if the form needs no decoding.

@@ -26,8 +26,9 @@ func (a *Account) observeSight(op *history.Operation) {
 	if s.read && (s.wrote || s.readValue) || a.builtIn == "" || a.builtIn == "etcd" {
 		return
 	}
+	op = a.withOutcome(op)
 	reads, writes := a.kindOf(op)
-	if op.Status == history.OK || a.maySucceed(op) {
+	if op.Status == history.OK {
 		s.read = s.read || reads
 		s.wrote = s.wrote || writes
 		s.readValue = s.readValue || reads && a.readsValue(op)
@@ -109,30 +110,7 @@ func (a *Account) isAddition(op *history.Operation) bool {
 
 // returnsSum reports whether the result of an addition is a value of the counter.
 func (a *Account) returnsSum(op *history.Operation) bool {
-	if op.Status != history.OK || op.Output.Kind() != history.KindInt {
-		return false
-	}
-	if chosen, _ := a.chosen.Answer(topics[addResults]); chosen != "" {
-		return chosen != "ignored"
-	}
-	// Jepsen repeats the argument as the result.
-	return op.Output != op.Input || op.Hint == history.HintResult
-}
-
-// maySucceed reports whether op succeeded in a reading that is still open. If
-// that reading has another outcome, Compare has said so.
-func (a *Account) maySucceed(op *history.Operation) bool {
-	for _, h := range []struct {
-		hint   history.Hint
-		topic  topic
-		answer string
-	}{{history.HintAbsent, notFound, "absent"}, {history.HintRefused, refusals, "false"}, {history.HintAnswered, errorTexts, "ok"}} {
-		if op.Hint == h.hint {
-			chosen, settled := a.chosen.Answer(topics[h.topic])
-			return chosen == h.answer || !settled && !op.Defined
-		}
-	}
-	return false
+	return a.checksSums() && op.Status == history.OK && op.Output.Kind() == history.KindInt
 }
 
 // readsValue reports whether a successful read has seen something that a new
@@ -197,7 +175,7 @@ func (a *Account) mayWriteZero(op *history.Operation) bool {
 // isZero reports whether v is a value that some systems return for a new object.
 func isZero(v history.Value) bool { return v == history.Int(0) || v == history.Bool(false) }
 
-// unobserved returns why a valid history is no evidence, or "".
+// Unobserved returns why a valid history is no evidence, or "".
 //
 // The calls of a lock do not count as failed writes. With etcd or a model of
 // the user's, only a history without any successful operation is undecided.
@@ -205,7 +183,7 @@ func isZero(v history.Value) bool { return v == history.Int(0) || v == history.B
 // Package workload has its own form of this rule. A check with reads is
 // undecided if none succeeded, except for a jepsen-counter that no client tried
 // to read. Every read of bank counts as returning a value.
-func (a *Account) unobserved() string {
+func (a *Account) Unobserved() string {
 	s := a.sight
 	changed := s.wrote || s.readValue || s.readZero && s.mayHaveWrittenZero
 	switch {
@@ -215,14 +193,6 @@ func (a *Account) unobserved() string {
 		return NothingSucceeded("write")
 	}
 	return ""
-}
-
-// IsVacuous reports whether a reason comes from NothingSucceeded or NothingKnown.
-func IsVacuous(why string) bool {
-	if why == allSkipped {
-		return true
-	}
-	return slices.ContainsFunc([]string{"operation", "read", "write"}, func(what string) bool { return why == NothingSucceeded(what) })
 }
 
 // HasEnded reports whether the history has the completion of op. A call that was

@@ -1,21 +1,6 @@
 // Package initial collects what a history shows about the initial values of
-// registers, keys and counters. docs/reference/history-formats.md states the rule
-// by which checks use it.
-//
-// These are the edge cases of the rule's first step:
-//
-//   - An operation could have produced a value once it is called, even if it
-//     fails. After an append or addition, that holds for any value.
-//   - A read of 0, false, "" or an empty collection counts even if an operation
-//     writes that value later. If keys of kv start as "", deleted keys read as ""
-//     too.
-//   - Other values do not count if each is also the first to be written to its key, or
-//     was written to another before. They do if two keys agree, or precede all writes.
-//   - Nor do they count if registers or counters show different values, if an
-//     addition begins before the first read of any counter ends, or if their values
-//     show only during a write while some key shows none.
-//   - If all registers or counters that show a value show the same, the others
-//     start with it too.
+// registers, keys and counters. A value is shown if an operation found it before any
+// other could have produced it. That is so once the other is called, even if it fails.
 package initial
 
 import (
@@ -75,8 +60,6 @@ type Clues struct {
 	written map[history.Entry]int64
 	// finds may show initial values, unless a concurrent write explains them.
 	finds []Find
-	// firstFind is the first early operation that found a value in any key.
-	firstFind *history.Operation
 	// blanks has the blank values that early operations found or expected.
 	blanks  map[history.Value]bool
 	scratch []Access
@@ -84,20 +67,16 @@ type Clues struct {
 
 // key is the beginning of one key. A time is history.Never until its event occurs.
 type key struct {
-	// overwritten is the earliest return of a successful write, and firstWrite the
-	// earliest call of any.
-	overwritten, firstWrite int64
+	// overwritten is the earliest return of a successful write.
+	overwritten int64
 	// changed is the earliest call of an append or addition.
 	changed int64
 	// lastFind is the latest return of the key's finds. Writes matter until then.
 	lastFind int64
 	// newest is the position of the key's newest entry in Clues.finds, or -1.
 	newest int
-	// used is true if an early operation depends on the value, and observed if
-	// one found it.
-	used, observed bool
-	// mayBeBlank is true if an early operation found or expected a blank value.
-	mayBeBlank bool
+	// observed is true if an early operation found the value.
+	observed bool
 }
 
 // New returns empty clues.
@@ -136,7 +115,7 @@ func (c *Clues) Add(op *history.Operation) {
 func (c *Clues) key(name history.Value) *key {
 	k := c.keys[name]
 	if k == nil {
-		k = &key{overwritten: history.Never, firstWrite: history.Never, changed: history.Never, lastFind: -1, newest: -1}
+		k = &key{overwritten: history.Never, changed: history.Never, lastFind: -1, newest: -1}
 		c.keys[name] = k
 	}
 	return k
@@ -155,7 +134,6 @@ func (c *Clues) add(k *key, a Access, op *history.Operation) {
 		if _, earlier := c.written[entry]; !earlier {
 			c.written[entry] = op.Call
 		}
-		k.firstWrite = min(k.firstWrite, op.Call)
 		if op.Status == history.OK {
 			k.overwritten = min(k.overwritten, op.Return)
 		}
@@ -166,16 +144,11 @@ func (c *Clues) add(k *key, a Access, op *history.Operation) {
 	if k.overwritten < op.Call {
 		return
 	}
-	k.used = true
 	if a.Kind != Changes && IsBlank(a.Value) {
 		c.blanks[a.Value] = true
-		k.mayBeBlank = true
 	}
 	if a.Kind == Finds {
 		k.observed = true
-		if c.firstFind == nil || op.Call < c.firstFind.Call {
-			c.firstFind = op
-		}
 		c.addFind(k, Find{a, op})
 	}
 }
@@ -226,35 +199,8 @@ func (c *Clues) Shown() []Find {
 	return shown
 }
 
-// Open returns the keys that do not show their initial value, although a verdict
-// may depend on it. With anyOrder, operations need not obey real time, so even a
-// late one may find the initial value.
-func (c *Clues) Open(anyOrder bool) map[history.Value]bool {
-	open := map[history.Value]bool{}
-	for name, k := range c.keys {
-		if k.used || anyOrder {
-			open[name] = true
-		}
-	}
-	for _, f := range c.Shown() {
-		delete(open, f.Key)
-	}
-	return open
-}
-
 // MayStartAs reports whether an early operation found or expected a blank value.
 func (c *Clues) MayStartAs(blank history.Value) bool { return c.blanks[blank] }
-
-// InUse reports whether a key shows a value with which no new object starts.
-func (c *Clues) InUse() bool {
-	return slices.ContainsFunc(c.Shown(), func(f Find) bool { return !IsBlank(f.Value) })
-}
-
-// ReadShowsOnly reports whether a read shows this initial value, and no key shows another.
-func (c *Clues) ReadShowsOnly(value history.Value) bool {
-	shown := c.Shown()
-	return AllAre(shown, value) && slices.ContainsFunc(shown, func(f Find) bool { return !f.ByCAS })
-}
 
 // AllAre reports whether all finds have the value.
 func AllAre(finds []Find, value history.Value) bool {

@@ -35,45 +35,25 @@ func historyOf(t *testing.T, lines []string) *history.History {
 func TestWhatAKeyShows(t *testing.T) {
 	for name, c := range map[string]struct {
 		ops []string
-		// want is the value that x shows, "open", or "hidden".
+		// want is the value that x shows, or "hidden".
 		want string
 	}{
 		"found first":               {[]string{"1-2 x finds 7", "3-4 x writes 7"}, "7"},
 		"beside another write":      {[]string{"1-4 x writes 8", "2-3 x finds 7"}, "7"},
-		"beside a write of it":      {[]string{"1-4 x finds 7", "3-5 x writes 7"}, "open"},
+		"beside a write of it":      {[]string{"1-4 x finds 7", "3-5 x writes 7"}, "hidden"},
 		"a shorter find precedes":   {[]string{"1-9 x finds 7", "2-3 x finds 7", "4-5 x writes 7"}, "7"},
 		"written to another key":    {[]string{"1-2 y writes 7", "3-4 x finds 7"}, "7"},
 		"after a write":             {[]string{"1-2 x writes 8", "3-4 x finds 7"}, "hidden"},
-		"beside a change":           {[]string{"1-3 x finds 7", "3-4 x changes 1"}, "open"},
+		"beside a change":           {[]string{"1-3 x finds 7", "3-4 x changes 1"}, "hidden"},
 		"changed only after a find": {[]string{"1-2 x finds 7", "3-4 x changes 1", "5-6 x finds 8"}, "7"},
-		"only expected":             {[]string{"1-2 x expects 7"}, "open"},
+		"only expected":             {[]string{"1-2 x expects 7"}, "hidden"},
 	} {
-		clues, x := Of(plain{}, historyOf(t, c.ops)), history.Keyword("x")
+		clues := Of(plain{}, historyOf(t, c.ops))
 		got := "hidden"
-		if clues.Open(false)[x] {
-			got = "open"
-		}
 		for _, f := range clues.Shown() {
 			got = f.Value.String()
 		}
 		require.Equal(t, c.want, got, name)
-	}
-}
-
-func TestObjections(t *testing.T) {
-	for want, ops := range map[string][]string{
-		"": {"1-2 x finds 7", "3-4 y finds 8", "5-6 x writes 7", "7-8 y writes 8"},
-		"key :x starts as 7, but process 0 writes that value":       {"1-2 x finds 7", "3-4 x writes 7"},
-		"key :y starts as 7, but process 0 writes that value":       {"1-2 x writes 7", "3-4 y finds 7"},
-		"key :x starts as 7, but key :y starts as 0":                {"1-2 x finds 7", "3-4 y finds 0"},
-		"key :x starts as 7, but another key seems to start as nil": {"1-2 x finds 7", "3-4 y changes 1", "5-6 y finds 1"},
-	} {
-		h := historyOf(t, ops)
-		review := Of(plain{}, h).Review(history.Nil, false)
-		for i := range h.Operations {
-			review.Add(&h.Operations[i])
-		}
-		require.Equal(t, want, review.Objection())
 	}
 }
 

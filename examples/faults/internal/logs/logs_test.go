@@ -204,18 +204,12 @@ const (
 func (u *user) settle(t *testing.T, want int) (result outcome, output string, err error) {
 	code, output := u.check(t, nil)
 	if code != valid && code != violation {
-		full, hasty, err := u.answers(t, output)
+		flags, err := u.answers(t, output)
 		if err != nil {
 			return unsettled, output, err
 		}
-		// Who skips the optional parts may be asked again, but is not misled.
-		if want == valid && hasty != nil {
-			if code, output = u.check(t, hasty); code == violation {
-				return wrong, output, errors.New("a violation after a hasty answer")
-			}
-		}
 		result = afterOneCommand
-		code, output = u.check(t, full)
+		code, output = u.check(t, flags)
 	}
 	switch code {
 	case want:

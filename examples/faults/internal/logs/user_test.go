@@ -89,44 +89,23 @@ func (u *user) check(t *testing.T, flags []string) (code int, output string) {
 	return code, string(text)
 }
 
-// answers returns the flags of the one command that a question leads to. hasty is the
-// same without the optional lines of a draft, or nil if there are none.
-func (u *user) answers(t *testing.T, output string) (full, hasty []string, err error) {
+// answers returns the flags of the one command that a question leads to.
+func (u *user) answers(t *testing.T, output string) ([]string, error) {
 	question, draft, hasDraft := strings.Cut(output, "# Draft")
-	// A command line that is ready to run is easier than the draft below it.
-	if commands := offeredCommand.FindAllString(question, -1); commands != nil {
-		full, err = u.trueCommand(commands)
-		return full, nil, err
+	if !hasDraft {
+		return u.trueFlags(question)
 	}
-	if !hasDraft || strings.Contains(question, "\n  tenet history check ") {
-		full, err = u.trueFlags(question)
-		return full, nil, err
-	}
-
-	required, err := u.complete("# Draft" + draft)
+	mapping, err := u.complete("# Draft" + draft)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	save := func(name, mapping string) []string {
-		require.NoError(t, os.WriteFile(filepath.Join(u.dir, name), []byte(mapping), 0o600))
-		return []string{"--mapping=" + name}
-	}
-	all := optionalLine.ReplaceAllStringFunc(required, func(line string) string {
-		word := optionalLine.FindStringSubmatch(line)[1]
-		return word + " = " + u.meanings[word]
-	})
-	if all != required {
-		hasty = save("hasty.map", required)
-	}
-	return save("full.map", all), hasty, nil
+	require.NoError(t, os.WriteFile(filepath.Join(u.dir, "log.map"), []byte(mapping), 0o600))
+	fmt.Fprintf(&u.transcript, "$ cat log.map\n%s", mapping)
+	return []string{"--mapping=log.map"}, nil
 }
 
-var (
-	// openLine matches a line of a draft that is no comment and has a ? to replace.
-	openLine = regexp.MustCompile(`(?m)^("[^"]*"|[^#\s]\S*) += \?`)
-	// optionalLine matches the comment of a draft that offers a model.
-	optionalLine = regexp.MustCompile(`(?m)^# (model) = \S+`)
-)
+// openLine matches a line of a draft that is no comment and has a ? to replace.
+var openLine = regexp.MustCompile(`(?m)^("[^"]*"|[^#\s]\S*) += \?`)
 
 // complete replaces each ? of a draft, and changes nothing else.
 func (u *user) complete(draft string) (mapping string, err error) {
@@ -147,16 +126,29 @@ func (u *user) complete(draft string) (mapping string, err error) {
 
 var (
 	offeredFlag = regexp.MustCompile(`--(model|reading|init)[ =]('[^']*'|[^\s;)]*[^\s;),.])`)
-	// offeredCommand matches a line of a report that has a command for one answer.
-	offeredCommand = regexp.MustCompile(`(?m)^  (run|or) +tenet history check .*$`)
-	// remark matches the lines of a report that ask nothing, but may name flags.
-	remark = regexp.MustCompile(`(?m)^  (assumes|input|initial|checked) .*$`)
+	// offer matches a line that offers an answer: a command, or a flag to add.
+	offer = regexp.MustCompile(`(?m)^(  (run|or) +tenet history check | +--).*$`)
+	// furtherQuestion matches the start of each question after the first.
+	furtherQuestion = regexp.MustCompile(`(?m)^  and `)
 )
 
-// trueCommand returns the new flags of the last command that has only true ones. An
+// trueFlags returns the flags of one answer to each question of a report.
+func (u *user) trueFlags(report string) ([]string, error) {
+	var all []string
+	for _, question := range furtherQuestion.Split(report, -1) {
+		flags, err := u.trueAnswer(offer.FindAllString(question, -1))
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, flags...)
+	}
+	return all, nil
+}
+
+// trueAnswer returns the new flags of the last offer that has only true ones. An
 // earlier one may be true too, but says less.
-func (u *user) trueCommand(commands []string) ([]string, error) {
-	for _, line := range slices.Backward(commands) {
+func (u *user) trueAnswer(offers []string) ([]string, error) {
+	for _, line := range slices.Backward(offers) {
 		var flags []string
 		isTrue := true
 		for _, match := range offeredFlag.FindAllStringSubmatch(line, -1) {
@@ -170,22 +162,7 @@ func (u *user) trueCommand(commands []string) ([]string, error) {
 			return flags, nil
 		}
 	}
-	return nil, errors.New("the question offers no command that is true")
-}
-
-// trueFlags returns those flags of a question that are true.
-func (u *user) trueFlags(question string) (flags []string, err error) {
-	for _, match := range offeredFlag.FindAllStringSubmatch(remark.ReplaceAllString(question, ""), -1) {
-		name, value := match[1], strings.Trim(match[2], "'")
-		flag := "--" + name + "=" + value
-		if u.isTrue(name, value) && !slices.Contains(flags, flag) {
-			flags = append(flags, flag)
-		}
-	}
-	if flags == nil {
-		return nil, errors.New("the question offers no flag that is true")
-	}
-	return flags, nil
+	return nil, fmt.Errorf("none of these offers is true: %q", offers)
 }
 
 // implied has an answer about the initial state that follows from another. A missing key
@@ -206,5 +183,5 @@ func (u *user) isTrue(flag, value string) bool {
 	if u.meanings["initial"] == "empty" {
 		return value == "nil" || value == "0" && u.meanings["model"] == "counter"
 	}
-	return value == u.init
+	return value == "any" || value == u.init
 }

@@ -35,7 +35,7 @@ func Fuzz(f *testing.F) {
 		name := model.Names()[int(number)%len(model.Names())]
 		m := modelOf(t, name, bits)
 		h := historyOf(text, name)
-		h.Readings = "defaults"
+		h.Readings = "initial=default,results=ignored,replies=literal,scopes=ignored,add-results=ignored"
 		read, err := linearizability.Check(context.Background(), m, h, linearizability.Options{NoExplanation: true, Memory: -1})
 		if err != nil {
 			require.ErrorAs(t, err, new(*history.Error))

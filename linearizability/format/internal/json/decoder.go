@@ -1,8 +1,14 @@
 package json
 
 import (
+	"bytes"
+	"encoding/json/jsontext"
 	"errors"
+	"fmt"
 	"io"
+	"slices"
+	"strings"
+	"sync"
 
 	"github.com/tenet-go/tenet/linearizability/format/internal/number"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
@@ -12,378 +18,309 @@ import (
 
 // Decoder decodes the values of a stream one by one.
 type Decoder struct {
-	w      scan.Window
+	tokens jsontext.Decoder
+	in     source
 	limits scan.Limits
-	depth  int
+	// line is where the latest top-level value begins. isNew is true until its first token is read.
+	line  int
+	isNew bool
 
-	nested  history.Nested  // the arrays that are open
-	stack   []history.Value // keys and values of the objects that are open
-	entries []history.Entry // scratch
-	text    []byte          // scratch: unescaped strings
+	nested        history.Nested  // the arrays that are open
+	entries       []history.Entry // of the objects that are open
+	text          []byte          // scratch: unescaped strings
+	strings, keys scan.Cache
 
-	strings, keys, arrays scan.Cache
-
-	inArray, begun, end bool // of the events
-	extra               []history.Value
-	fields              opfield.Fields
+	// inArray is true if the records are in one array.
+	inArray, begun, ended bool
+	fields                opfield.Fields
 }
-
-// Fields returns the decoder's field mapping.
-func (d *Decoder) Fields() *opfield.Fields { return &d.fields }
 
 // NewDecoder returns a decoder of r.
 func NewDecoder(r io.Reader, limits scan.Limits) *Decoder {
-	d := &Decoder{limits: limits.OrDefaults()}
-	d.w.Reset(r, d.limits.Form)
+	d := &Decoder{}
+	d.reset(r, limits)
 	return d
+}
+
+func (d *Decoder) reset(r io.Reader, limits scan.Limits) {
+	d.limits = limits.OrDefaults()
+	d.in = source{r: r, limit: int64(d.limits.Form), line: 1}
+	d.nested.Drop()
+	d.entries = d.entries[:0]
+	// Comparing the cached keys is cheaper than the check of jsontext.
+	d.tokens.Reset(&d.in, jsontext.AllowDuplicateNames(true))
+}
+
+// decoders serves Decode, which is called for each cell of a table.
+var decoders = sync.Pool{New: func() any { return &Decoder{} }}
+
+// Decode returns the only value of a text.
+func Decode(text string) (history.Value, error) {
+	d := decoders.Get().(*Decoder)
+	defer decoders.Put(d)
+	d.reset(strings.NewReader(text), scan.Limits{})
+	v, err := d.Decode()
+	if err != nil {
+		return history.Nil, err
+	}
+	return v, d.requireEnd("a value")
 }
 
 // Decode returns the next value, or io.EOF if there is none. Other errors are
 // of type *scan.Error.
 func (d *Decoder) Decode() (history.Value, error) {
-	if _, err := d.next(); err != nil {
-		return history.Nil, err
-	}
-	d.w.BeginForm()
+	d.beginForm()
 	v, err := d.value()
 	if err != nil {
-		return history.Nil, d.within(err, "a value")
+		return history.Nil, err
 	}
-	return v, d.w.EndForm()
+	return v, d.endForm()
 }
 
-// within replaces the end of the input by an error that says what was expected.
-func (d *Decoder) within(err error, expected string) error {
-	if errors.Is(err, io.EOF) {
-		return d.w.EndError(expected)
+// Line returns the line where the latest top-level value begins, from 1.
+func (d *Decoder) Line() int { return d.line }
+
+func (d *Decoder) beginForm() {
+	d.in.form = d.tokens.InputOffset()
+	d.isNew = true
+}
+
+func (d *Decoder) endForm() error {
+	if d.tokens.InputOffset()-d.in.form > d.in.limit {
+		return d.explain(errTooLong)
+	}
+	return nil
+}
+
+// took is called after a token of the given size. It notes where a top-level value begins.
+func (d *Decoder) took(size int) {
+	if d.isNew {
+		d.isNew = false
+		d.in.form = d.tokens.InputOffset() - int64(size)
+		d.line, _ = d.in.position(d.in.form)
+	}
+}
+
+// requireEnd returns an error if the input goes on.
+func (d *Decoder) requireEnd(after string) error {
+	_, err := d.tokens.ReadToken()
+	if err == nil {
+		return d.errorf("expected the end of the input after %s", after)
+	}
+	if err = d.explain(err); errors.Is(err, io.EOF) {
+		return nil
 	}
 	return err
 }
 
-func isSpace(c byte) bool { return c == ' ' || c == '\n' || c == '\t' || c == '\r' }
-
-// next skips space and returns the byte after it without taking it, or io.EOF.
-func (d *Decoder) next() (byte, error) {
-	for {
-		w := &d.w
-		i, buf := w.Pos, w.Buf
-		for i < len(buf) && isSpace(buf[i]) {
-			i++
+// explain turns an error of jsontext into io.EOF or a *scan.Error.
+func (d *Decoder) explain(err error) error {
+	syntax, isSyntax := errors.AsType[*jsontext.SyntacticError](err)
+	switch {
+	case d.in.err != nil:
+		line, _ := d.in.position(d.in.read)
+		cause := d.in.err
+		if errors.Is(cause, io.EOF) {
+			cause = errors.New(cause.Error()) // must not be taken for the end of the input
 		}
-		w.Pos = i
-		if i < len(buf) {
-			return buf[i], nil
+		return &scan.Error{Line: line, Msg: "reading: " + cause.Error(), Err: cause}
+	case errors.Is(err, errTooLong):
+		return &scan.Error{Line: max(d.line, 1), Msg: fmt.Sprintf("expected a form of at most %d bytes, but the one that begins here is longer", d.in.limit)}
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		line, column := d.in.position(d.in.read)
+		if d.isNew || line == d.line {
+			return &scan.Error{Line: line, Column: column, Msg: "the input ends, expected the rest of a JSON value"}
 		}
-		if d.depth == 0 {
-			w.Skipped()
-		}
-		if !w.More(i) {
-			if w.Ended() {
-				return 0, io.EOF
-			}
-			return 0, w.ReadError()
-		}
+		return &scan.Error{Line: line, Column: column, Msg: fmt.Sprintf("the input ends within the form that begins in line %d, expected its rest", d.line)}
+	case isSyntax:
+		line, column := d.in.position(syntax.ByteOffset)
+		return &scan.Error{Line: line, Column: column, Msg: fmt.Sprintf("expected JSON: %v", syntax.Err)}
 	}
+	return err
 }
 
-func (d *Decoder) enter() error {
-	if d.depth++; d.depth > d.limits.Depth {
-		return d.w.Errorf(d.w.Pos, "expected values nested at most %d deep", d.limits.Depth)
+// errorf returns an error at the end of the latest token.
+func (d *Decoder) errorf(format string, args ...any) error {
+	line, column := d.in.position(d.tokens.InputOffset() - 1)
+	return &scan.Error{Line: line, Column: column, Msg: fmt.Sprintf(format, args...)}
+}
+
+// bracket takes the token that begins or ends an array or an object.
+func (d *Decoder) bracket() error {
+	if _, err := d.tokens.ReadToken(); err != nil {
+		return d.explain(err)
+	}
+	d.took(1)
+	depth := d.tokens.StackDepth()
+	if d.inArray {
+		depth--
+	}
+	if depth > d.limits.Depth {
+		return d.errorf("expected values nested at most %d deep", d.limits.Depth)
 	}
 	return nil
+}
+
+// scalar takes a string, a number or a literal. Its bytes are valid until the next token.
+func (d *Decoder) scalar() ([]byte, error) {
+	raw, err := d.tokens.ReadValue()
+	if err != nil {
+		return nil, d.explain(err)
+	}
+	d.took(len(raw))
+	return raw, nil
+}
+
+// unquote returns the text of a string that jsontext has accepted.
+func (d *Decoder) unquote(raw []byte) []byte {
+	if bytes.IndexByte(raw, '\\') < 0 {
+		return raw[1 : len(raw)-1]
+	}
+	d.text, _ = jsontext.AppendUnquote(d.text[:0], raw)
+	return d.text
 }
 
 func (d *Decoder) value() (history.Value, error) {
-	c, err := d.next()
-	if err != nil {
-		return history.Nil, err
-	}
-	switch c {
-	case '"':
-		return d.string()
+	switch d.tokens.PeekKind() {
 	case '[':
-		return d.array()
+		if err := d.openArray(); err != nil {
+			return history.Nil, err
+		}
+		return d.nested.Take(), nil
 	case '{':
-		return d.object()
+		mark := len(d.entries)
+		if err := d.object(); err != nil {
+			return history.Nil, err
+		}
+		v := history.Map(d.entries[mark:]...)
+		d.entries = d.entries[:mark]
+		return v, nil
 	}
-	if !inToken(c) {
-		return history.Nil, d.w.Errorf(d.w.Pos, "expected a value, found %q", c)
-	}
-	token, err := d.token()
+
+	raw, err := d.scalar()
 	if err != nil {
 		return history.Nil, err
 	}
-	if n, ok := number.Small(token); ok {
+	switch raw[0] {
+	case '"':
+		return d.stringValue(d.unquote(raw)), nil
+	case 'n':
+		return history.Nil, nil
+	case 't', 'f':
+		return history.Bool(raw[0] == 't'), nil
+	}
+	return d.numberValue(raw)
+}
+
+func (d *Decoder) stringValue(text []byte) history.Value {
+	v, isCached := d.strings.Get(text)
+	if !isCached {
+		v = history.String(string(text))
+		kept, _ := v.Text()
+		d.strings.Put(kept, v)
+	}
+	return v
+}
+
+func (d *Decoder) numberValue(raw []byte) (history.Value, error) {
+	if n, isSmall := number.Small(raw); isSmall {
 		return history.Int(n), nil
 	}
-	switch string(token) {
-	case "null":
-		return history.Nil, nil
-	case "true":
-		return history.Bool(true), nil
-	case "false":
-		return history.Bool(false), nil
+	digits, negative := bytes.CutPrefix(raw, []byte("-"))
+	whole := number.Digits(digits)
+	if whole == len(digits) {
+		return number.Integer(digits, negative), nil
 	}
-	v, wrong := parseNumber(token)
+	v, _, wrong := number.Float(digits, whole, negative)
 	if wrong != "" {
-		return history.Nil, d.w.Errorf(d.w.Pos-len(token), "%s, found %q", wrong, scan.Brief(token))
+		return history.Nil, d.errorf("%s, found %q", wrong, scan.Brief(raw))
 	}
 	return v, nil
 }
 
-// inToken reports whether c can be part of a number or a name.
-func inToken(c byte) bool {
-	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '-' || c == '+' || c == '.'
-}
-
-// token takes the number or name at Pos. Its bytes are valid until the window
-// moves.
-func (d *Decoder) token() ([]byte, error) {
-	w := &d.w
-	start, buf := w.Pos, w.Buf
-	i := start
-	for {
-		for i < len(buf) && inToken(buf[i]) {
-			i++
-		}
-		if i < len(buf) {
-			break
-		}
-		i -= start
-		more := w.More(start)
-		start, buf = 0, w.Buf
-		if !more {
-			if !w.Ended() {
-				return nil, w.ReadError()
-			}
-			break
-		}
-	}
-	w.Pos = i
-	return buf[start:i], nil
-}
-
-func parseNumber(token []byte) (v history.Value, wrong string) {
-	const expected = "expected a value"
-	digits := token
-	negative := token[0] == '-'
-	if negative {
-		digits = token[1:]
-	}
-	whole := number.Digits(digits)
-	switch {
-	case whole == 0:
-		return history.Nil, expected
-	case whole > 1 && digits[0] == '0':
-		return history.Nil, "expected a number without leading zeros"
-	case whole == len(digits):
-		return number.Integer(digits, negative), ""
-	}
-	v, rest, wrong := number.Float(digits, whole, negative)
-	if wrong == "" && len(rest) > 0 {
-		return history.Nil, expected
-	}
-	return v, wrong
-}
-
-// array returns the array at Pos. Short flat arrays are looked up in a cache by
-// their bytes.
-func (d *Decoder) array() (history.Value, error) {
-	start, short := d.w.Pos, d.shortArray()
-	if short == 0 {
-		return d.elements()
-	}
-	text := d.w.Buf[start : start+short]
-	if v, ok := d.arrays.Get(text); ok {
-		d.w.Pos += short
-		return v, nil
-	}
-	v, err := d.elements()
-	if err == nil {
-		// The whole text is in the window, so decoding it did not move the window.
-		d.arrays.Put(string(text), v)
-	}
-	return v, err
-}
-
-// shortArray returns the length of the array at Pos if it is short, completely
-// in the window, and contains only numbers and names. Otherwise it returns 0.
-func (d *Decoder) shortArray() int {
-	const longest = 24
-	buf := d.w.Buf[d.w.Pos:]
-	for i := 1; i < len(buf) && i < longest; i++ {
-		switch c := buf[i]; {
-		case c == ']':
-			return i + 1
-		case c == ' ' || c == ',' || inToken(c):
-		default:
-			return 0
-		}
-	}
-	return 0
-}
-
-func (d *Decoder) elements() (history.Value, error) {
-	if err := d.nest(); err != nil {
-		return history.Nil, err
-	}
-	return d.nested.Take(), nil
-}
-
-// nest takes the array at Pos and leaves it open in d.nested. Arrays inside it
-// do not become Values.
-func (d *Decoder) nest() error {
-	if err := d.enter(); err != nil {
+// openArray takes an array and leaves it open in d.nested. Arrays inside it do not
+// become Values.
+func (d *Decoder) openArray() error {
+	if err := d.bracket(); err != nil {
 		return err
 	}
-	d.w.Pos++
 	d.nested.Begin()
-	c, err := d.next()
-	for first := true; err == nil && (c != ']' || !first); first = false {
-		if err = d.element(c); err != nil {
-			break
+	for {
+		switch d.tokens.PeekKind() {
+		case ']':
+			return d.bracket()
+		case '[':
+			if err := d.openArray(); err != nil {
+				return err
+			}
+			d.nested.End()
+		default:
+			v, err := d.value()
+			if err != nil {
+				return err
+			}
+			d.nested.Add(v)
 		}
-		if c, err = d.next(); err != nil || c == ']' {
-			break
-		}
-		if c != ',' {
-			return d.w.Errorf(d.w.Pos, "expected a comma or the closing ] of an array, found %q", c)
-		}
-		d.w.Pos++
-		c, err = d.next()
 	}
-	if err != nil {
-		return d.within(err, "the closing ] of an array")
+}
+
+// object takes an object, and appends its entries to d.entries.
+func (d *Decoder) object() error {
+	if err := d.bracket(); err != nil {
+		return err
 	}
-	d.w.Pos++
-	d.depth--
+	mark := len(d.entries)
+	for d.tokens.PeekKind() != '}' {
+		raw, err := d.scalar()
+		if err != nil {
+			return err
+		}
+		key := d.keyValue(d.unquote(raw))
+		v, err := d.value()
+		if err != nil {
+			return err
+		}
+		d.entries = append(d.entries, history.Entry{Key: key, Value: v})
+	}
+	if err := d.bracket(); err != nil {
+		return err
+	}
+	if key, isRepeated := repeatedKey(d.entries[mark:]); isRepeated {
+		return d.errorf("expected different keys in an object, found %s twice", opfield.Short(key))
+	}
 	return nil
 }
 
-// element takes the element at Pos, which begins with c.
-func (d *Decoder) element(c byte) error {
-	if c == '[' {
-		if err := d.nest(); err != nil {
-			return err
+func repeatedKey(entries []history.Entry) (key history.Value, isRepeated bool) {
+	const few = 16 // for which a map costs more than all comparisons
+	if len(entries) <= few {
+		for i, e := range entries {
+			if slices.ContainsFunc(entries[:i], func(earlier history.Entry) bool { return earlier.Key == e.Key }) {
+				return e.Key, true
+			}
 		}
-		d.nested.End()
-		return nil
+		return history.Nil, false
 	}
-	v, err := d.value()
-	if err == nil {
-		d.nested.Add(v)
-	}
-	return err
-}
-
-func (d *Decoder) drop(mark int) {
-	const keep = 1 << 16
-	d.stack = d.stack[:mark]
-	if mark == 0 && cap(d.stack) > keep {
-		d.stack = nil
-	}
-}
-
-func (d *Decoder) object() (history.Value, error) {
-	if err := d.enter(); err != nil {
-		return history.Nil, err
-	}
-	d.w.Pos++
-	mark := len(d.stack)
-	for first := true; ; first = false {
-		key, more, err := d.key(first)
-		if err != nil {
-			return history.Nil, err
-		}
-		if !more {
-			break
-		}
-		k := d.keyValue(key)
-		d.stack = append(d.stack, k)
-		if err := d.colon(); err != nil {
-			return history.Nil, err
-		}
-		v, err := d.value()
-		if err != nil {
-			return history.Nil, d.within(err, "a value for the key "+opfield.Short(k))
-		}
-		d.stack = append(d.stack, v)
-	}
-	d.depth--
-	d.entries = d.entries[:0]
-	for flat := d.stack[mark:]; len(flat) > 0; flat = flat[2:] {
-		d.entries = append(d.entries, history.Entry{Key: flat[0], Value: flat[1]})
-	}
-	v := history.Map(d.entries...)
-	if v.Len() != len(d.entries) {
-		return history.Nil, d.w.Errorf(d.w.Pos-1, "expected different keys in an object, found %s twice", opfield.Short(repeatedKey(d.entries)))
-	}
-	d.drop(mark)
-	return v, nil
-}
-
-func repeatedKey(entries []history.Entry) history.Value {
 	seen := make(map[history.Value]bool, len(entries))
 	for _, e := range entries {
 		if seen[e.Key] {
-			return e.Key
+			return e.Key, true
 		}
 		seen[e.Key] = true
 	}
-	return history.Nil
-}
-
-// key takes the next key of an object, with the comma before it, or the closing
-// }. The bytes of the key are valid until the window moves or another string is
-// read.
-func (d *Decoder) key(first bool) (key []byte, more bool, err error) {
-	const closing = "a key or the closing } of an object"
-	c, err := d.next()
-	if err != nil {
-		return nil, false, d.within(err, closing)
-	}
-	if c == '}' {
-		d.w.Pos++
-		return nil, false, nil
-	}
-	if !first {
-		if c != ',' {
-			return nil, false, d.w.Errorf(d.w.Pos, "expected a comma or the closing } of an object, found %q", c)
-		}
-		d.w.Pos++
-		if c, err = d.next(); err != nil {
-			return nil, false, d.within(err, "a key after the comma")
-		}
-	}
-	if c != '"' {
-		return nil, false, d.w.Errorf(d.w.Pos, "expected a key, a string in double quotes, found %q", c)
-	}
-	key, err = d.stringBytes()
-	return key, true, err
-}
-
-func (d *Decoder) colon() error {
-	c, err := d.next()
-	if err != nil {
-		return d.within(err, "a colon after a key")
-	}
-	if c != ':' {
-		return d.w.Errorf(d.w.Pos, "expected a colon after a key, found %q", c)
-	}
-	d.w.Pos++
-	return nil
+	return history.Nil, false
 }
 
 // keyValue returns the value for a key of an object.
 func (d *Decoder) keyValue(key []byte) history.Value {
-	if v, ok := d.keys.Get(key); ok {
+	if v, isCached := d.keys.Get(key); isCached {
 		return v
 	}
-	s := string(key)
-	v := history.String(s)
-	if n, ok := opfield.Decimal(s); ok {
+	text := string(key)
+	v := history.String(text)
+	if n, isInt := opfield.Decimal(text); isInt {
 		v = history.Int(n)
 	}
-	d.keys.Put(s, v)
+	d.keys.Put(text, v)
 	return v
 }

@@ -106,13 +106,13 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		d := NewDecoder(iotest.OneByteReader(bytes.NewReader(text)), scan.Limits{})
 		got, err := d.Decode()
-		_, end := d.next()
+		_, end := d.Decode()
 		if !json.Valid(text) {
 			require.False(t, err == nil && errors.Is(end, io.EOF))
 			return
 		}
 		if err != nil {
-			require.Regexp(t, "different keys|expected UTF-8|range of 64-bit floats|nested at most", err.Error())
+			require.Regexp(t, "different keys|invalid UTF-8|surrogate|range of 64-bit floats|nested at most", err.Error())
 			return
 		}
 		want, wantErr := standard(text)

@@ -1,10 +1,8 @@
-// Package json decodes JSON to history.Value as a stream, with limits for
-// memory and depth. It decodes operations with Jepsen's field names directly to
-// history.Event.
+// Package json makes history.Value of the tokens of encoding/json/jsontext, as a
+// stream, with limits for size and depth. It decodes operations with Jepsen's
+// field names directly to history.Event.
 //
-// It is strict (RFC 8259): repeated keys, trailing commas, unescaped control
-// characters in strings and invalid UTF-8 are errors. An escaped surrogate
-// without its other half becomes U+FFFD. Object keys that are decimal integers
-// become integers, since JSON writes maps with integer keys in this way. Other
-// strings stay strings.
+// It is strict (RFC 7493): repeated keys and invalid UTF-8 are errors. Object keys
+// that are decimal integers become integers, since JSON writes maps with integer
+// keys in this way. Other strings stay strings.
 package json

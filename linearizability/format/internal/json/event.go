@@ -1,178 +1,121 @@
 package json
 
 import (
-	"errors"
+	"cmp"
 	"io"
 
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
-	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
+// Fields returns the decoder's field mapping.
+func (d *Decoder) Fields() *opfield.Fields { return &d.fields }
+
+// DecodeEntries returns the entries of the next object of a stream or of a top-level
+// array, in the order of the input, and the line where it begins. They are valid until
+// the next call. If the value is no object, it returns that as other, and no entries.
+// It returns io.EOF after the last value.
+func (d *Decoder) DecodeEntries() (entries []history.Entry, other history.Value, line int, err error) {
+	if err := d.nextRecord(); err != nil {
+		return nil, history.Nil, 0, err
+	}
+	if d.tokens.PeekKind() != '{' {
+		other, err = d.Decode()
+		return nil, other, d.line, err
+	}
+	if d.entries = d.entries[:0]; d.entries == nil {
+		d.entries = []history.Entry{} // an empty object has entries too
+	}
+	if err := d.object(); err != nil {
+		return nil, history.Nil, 0, err
+	}
+	return d.entries, history.Nil, d.line, d.endForm()
+}
+
+// DecodeRecord is like DecodeEntries, but returns an object as a Value too.
+func (d *Decoder) DecodeRecord() (history.Value, int, error) {
+	entries, other, line, err := d.DecodeEntries()
+	if entries != nil {
+		return history.Map(entries...), line, err
+	}
+	return other, line, err
+}
+
+// nextRecord moves to the next record, and opens and closes the array around them.
+func (d *Decoder) nextRecord() error {
+	if d.ended {
+		return io.EOF
+	}
+	d.beginForm()
+	if !d.begun && d.tokens.PeekKind() == '[' {
+		d.inArray = true
+		if err := d.bracket(); err != nil {
+			return err
+		}
+		d.beginForm()
+	}
+	d.begun = true
+	if !d.inArray || d.tokens.PeekKind() != ']' {
+		return nil
+	}
+	if err := d.bracket(); err != nil {
+		return err
+	}
+	d.ended = true
+	return cmp.Or(d.requireEnd("the closing ]"), io.EOF)
+}
+
 // DecodeEvent sets *e to the next operation. An operation is an object with the
 // fields index, time, type, process, f, value and key. Only type is required,
-// and other fields are ignored. The objects may follow one another or be in one
-// array. Line is the line where the object begins.
+// and other fields are left in [Decoder.Fields]. The objects may follow one another
+// or be in one array. Line is the line where the object begins.
 //
 // It returns io.EOF after the last operation. Other errors are of type
 // *scan.Error.
 func (d *Decoder) DecodeEvent(e *history.Event) error {
-	c, err := d.nextEvent()
+	entries, other, line, err := d.DecodeEntries()
 	if err != nil {
 		return err
 	}
-	line := d.w.BeginForm()
-	if c != '{' {
-		return d.w.Errorf(d.w.Pos, `expected an operation such as {"type":"invoke","f":"read","process":0}, found %q`, c)
+	if entries == nil {
+		return d.errorf(`expected an operation such as {"type":"invoke","f":"read","process":0}, found %s`, opfield.Short(other))
 	}
 	*e = history.Event{Line: line}
-	if err := d.event(e); err != nil {
-		return err
-	}
-	return d.w.EndForm()
-}
-
-// DecodeRecord returns the next value of a stream or of a top-level array, and
-// the line where it begins. It returns io.EOF after the last value.
-func (d *Decoder) DecodeRecord() (history.Value, int, error) {
-	if _, err := d.nextEvent(); err != nil {
-		return history.Nil, 0, err
-	}
-	line, _ := d.w.Position(d.w.Pos)
-	v, err := d.Decode()
-	return v, line, err
-}
-
-// nextEvent moves to the next operation, opening and closing the array around
-// them.
-func (d *Decoder) nextEvent() (byte, error) {
-	if d.end {
-		return 0, io.EOF
-	}
-	c, err := d.next()
-	if !d.begun {
-		d.begun = true
-		if err != nil || c != '[' {
-			return c, err
-		}
-		d.inArray = true
-		d.w.Pos++
-		if c, err = d.next(); err == nil && c == ']' {
-			return 0, d.atEnd()
-		}
-		return c, d.unclosed(err)
-	}
-	if !d.inArray {
-		return c, err
-	}
-	switch {
-	case err != nil:
-		return 0, d.unclosed(err)
-	case c == ']':
-		return 0, d.atEnd()
-	case c != ',':
-		return 0, d.w.Errorf(d.w.Pos, "expected a comma or the closing ] after an operation, found %q", c)
-	}
-	d.w.Pos++
-	c, err = d.next()
-	return c, d.unclosed(err)
-}
-
-func (d *Decoder) unclosed(err error) error {
-	if errors.Is(err, io.EOF) {
-		d.w.BeginForm()
-		return d.w.EndError("an operation or the closing ] of the array")
-	}
-	return err
-}
-
-// atEnd takes the closing ] and returns io.EOF, or an error if there is text
-// after it.
-func (d *Decoder) atEnd() error {
-	d.w.Pos++
-	d.end = true
-	c, err := d.next()
-	if err == nil {
-		return d.w.Errorf(d.w.Pos, "expected the end of the input after the closing ], found %q", c)
-	}
-	return err
-}
-
-// event decodes the object at Pos.
-func (d *Decoder) event(e *history.Event) error {
-	if err := d.enter(); err != nil {
-		return err
-	}
-	d.w.Pos++
-	d.extra = d.extra[:0]
-	d.fields.ExtraValues = d.fields.ExtraValues[:0]
-	seen := opfield.Other
-	for first := true; ; first = false {
-		key, more, err := d.key(first)
-		if err != nil {
-			return err
-		}
-		if !more {
-			break
-		}
-		field := d.fields.Of(key)
+	fields := &d.fields
+	fields.Seen = opfield.Other
+	fields.Extra, fields.ExtraValues = fields.Extra[:0], fields.ExtraValues[:0]
+	for _, entry := range entries {
+		name, _ := entry.Key.Text()
+		field := fields.Of([]byte(name))
 		if field == opfield.Other {
-			d.extra = append(d.extra, d.keyValue(key))
+			fields.Extra = append(fields.Extra, entry.Key)
+			fields.ExtraValues = append(fields.ExtraValues, entry.Value)
+			continue
 		}
-		if seen&field != 0 {
-			return d.w.Errorf(d.w.Pos-1, "expected different keys in an operation, found %q twice", key)
+		if fields.Seen&field != 0 {
+			return d.errorf("expected different keys in an operation, found %q twice", name)
 		}
-		seen |= field
-		if err := d.colon(); err != nil {
-			return err
-		}
-		if err := d.setField(e, field); err != nil {
-			return d.within(err, "a value")
+		fields.Seen |= field
+		if wrong := d.setField(e, field, entry.Value); wrong != "" {
+			return d.errorf("%s as %q", wrong, name)
 		}
 	}
-	d.depth--
-	if seen&opfield.Type == 0 {
-		return d.w.Errorf(d.w.Pos-1, `expected the key "type" ("invoke", "ok", "fail" or "info") before the closing }`)
+	if fields.Seen&opfield.Type == 0 {
+		return d.errorf(`expected the key "type" ("invoke", "ok", "fail" or "info") before the closing }`)
 	}
-	opfield.Finish(e, seen)
-	d.fields.Seen, d.fields.Extra = seen, d.extra
-	return d.repeated()
-}
-
-// repeated returns an error if an ignored key occurs twice.
-func (d *Decoder) repeated() error {
-	if len(d.extra) < 2 || len(d.extra) == 2 && d.extra[0] != d.extra[1] {
-		return nil
-	}
-	d.entries = d.entries[:0]
-	for _, key := range d.extra {
-		d.entries = append(d.entries, history.Entry{Key: key})
-	}
-	if twice := repeatedKey(d.entries); twice != history.Nil {
-		return d.w.Errorf(d.w.Pos-1, "expected different keys in an operation, found %s twice", opfield.Short(twice))
-	}
+	opfield.Finish(e, fields.Seen)
 	return nil
 }
 
-// setField takes the value at Pos and stores it as the given field of e.
-func (d *Decoder) setField(e *history.Event, field opfield.Field) error {
-	c, err := d.next()
-	if err != nil {
-		return err
-	}
-	if field == opfield.Type && c == '"' {
-		return d.eventType(e)
-	}
-	v, err := d.value()
-	if err != nil {
-		return err
-	}
-	wrong := ""
+// setField stores v as the given field of e.
+func (d *Decoder) setField(e *history.Event, field opfield.Field, v history.Value) (wrong string) {
 	switch field {
 	case opfield.Type:
-		wrong = `expected "invoke", "ok", "fail" or "info", not the ` + v.Kind().String() + " " + opfield.Short(v)
-	case opfield.Other:
-		d.fields.ExtraValues = append(d.fields.ExtraValues, v)
+		name, _ := v.Text()
+		var isType bool
+		if e.Type, isType = opfield.TypeOf([]byte(name)); !isType {
+			return `expected "invoke", "ok", "fail" or "info", not the ` + v.Kind().String() + " " + opfield.Short(v)
+		}
 	case opfield.Value:
 		e.Value = v
 	case opfield.Final:
@@ -181,10 +124,10 @@ func (d *Decoder) setField(e *history.Event, field opfield.Field) error {
 		e.Key = v
 	case opfield.F:
 		if e.F, _ = v.Text(); v.Kind() != history.KindString && !v.IsNil() {
-			wrong = "expected a string, not the " + v.Kind().String() + " " + opfield.Short(v)
+			return "expected a string, not the " + v.Kind().String() + " " + opfield.Short(v)
 		}
 	case opfield.Process:
-		wrong = setProcess(e, v)
+		return setProcess(e, v)
 	case opfield.Time:
 		e.Time = history.NoTime
 		if !v.IsNil() {
@@ -196,14 +139,7 @@ func (d *Decoder) setField(e *history.Event, field opfield.Field) error {
 			e.HasIndex = true
 		}
 	}
-	if wrong != "" {
-		return d.w.Errorf(d.w.Pos-1, "%s as %s", wrong, fieldNames[field])
-	}
-	return nil
-}
-
-var fieldNames = map[opfield.Field]string{
-	opfield.Type: `"type"`, opfield.F: `"f"`, opfield.Process: `"process"`, opfield.Time: `"time"`, opfield.Index: `"index"`,
+	return wrong
 }
 
 func setProcess(e *history.Event, v history.Value) (wrong string) {
@@ -218,16 +154,4 @@ func setProcess(e *history.Event, v history.Value) (wrong string) {
 		return `expected an integer, or a name such as "nemesis", not the ` + v.Kind().String() + " " + opfield.Short(v)
 	}
 	return ""
-}
-
-func (d *Decoder) eventType(e *history.Event) error {
-	name, err := d.stringBytes()
-	if err != nil {
-		return err
-	}
-	var ok bool
-	if e.Type, ok = opfield.TypeOf(name); !ok {
-		return d.w.Errorf(d.w.Pos-1, `expected "invoke", "ok", "fail" or "info" as "type", found %q`, scan.Brief(name))
-	}
-	return nil
 }

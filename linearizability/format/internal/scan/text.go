@@ -5,27 +5,18 @@ import (
 	"unicode/utf8"
 )
 
-// StringRules say which bytes a string may contain without an escape.
-type StringRules [256]bool
-
-// JSON strings must not contain control characters, but EDN strings may.
-var (
-	JSONString = stringRules(' ')
-	EDNString  = stringRules(0)
-)
-
-func stringRules(least int) *StringRules {
-	var plain StringRules
-	for c := range plain {
-		plain[c] = c >= least && c != '"' && c != '\\'
+// plain says which bytes a string may contain without an escape.
+var plain = func() (all [256]bool) {
+	for c := range all {
+		all[c] = c != '"' && c != '\\'
 	}
-	return &plain
-}
+	return all
+}()
 
 // String takes the string in double quotes at Pos and returns its text, with
 // escapes replaced. The text is valid until the window moves or scratch is used
 // again.
-func (w *Window) String(plain *StringRules, scratch *[]byte) ([]byte, error) {
+func (w *Window) String(scratch *[]byte) ([]byte, error) {
 	start, buf := w.Pos, w.Buf
 	i, escaped, high := start+1, false, byte(0)
 	for {
@@ -35,9 +26,6 @@ func (w *Window) String(plain *StringRules, scratch *[]byte) ([]byte, error) {
 		}
 		if i < len(buf) && buf[i] == '"' {
 			break
-		}
-		if i < len(buf) && buf[i] != '\\' {
-			return nil, w.Errorf(i, "expected the closing \" of a string, found the control character %q", buf[i])
 		}
 		if i+1 < len(buf) {
 			escaped = true
@@ -63,7 +51,7 @@ func (w *Window) String(plain *StringRules, scratch *[]byte) ([]byte, error) {
 	text, bad := unescape((*scratch)[:0], text)
 	*scratch = text
 	if bad >= 0 {
-		return nil, w.Errorf(start+1+bad, "expected one of the escapes \\b \\f \\n \\r \\t \\\" \\/ \\\\ \\uNNNN, found another after \\")
+		return nil, w.Errorf(start+1+bad, "expected one of the escapes \\b \\f \\n \\r \\t \\\" \\/ \\\\ \\uNNNN, found another, or half of a surrogate pair, after \\")
 	}
 	return text, nil
 }
@@ -117,7 +105,7 @@ func unescape(b, text []byte) (out []byte, bad int) {
 
 // unicodeEscape reads \uNNNN, or two of them that are a surrogate pair. It
 // returns the number of bytes read, or 0. A surrogate without its other half
-// becomes U+FFFD.
+// is no character, and so an error.
 func unicodeEscape(b []byte) (rune, int) {
 	const size = len(`\u0000`)
 	if len(b) < size {
@@ -133,6 +121,9 @@ func unicodeEscape(b []byte) (rune, int) {
 				return pair, 2 * size
 			}
 		}
+	}
+	if utf16.IsSurrogate(r) {
+		return 0, 0
 	}
 	return r, size
 }

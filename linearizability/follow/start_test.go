@@ -1,7 +1,6 @@
 package follow
 
 import (
-	"context"
 	"os"
 	"strings"
 	"testing"
@@ -25,8 +24,9 @@ func TestInfersTheInitialState(t *testing.T) {
 		want    engine.Outcome
 		why     string
 	}{
-		{"shown at once", read("0", "7") + good + read("1", "1"), Options{Batch: 1}, engine.Valid, "process 0 found it (line 2)"},
-		{"shown in the last batch", read("0", "7") + read("1", "7"), Options{}, engine.Valid, "process 0 found it (line 2)"},
+		{"shown at once", read("0", "7") + good + read("1", "1"), Options{Batch: 1, Readings: "initial=inferred"}, engine.Valid, "process 0 found it (line 2)"},
+		{"shown in the last batch", read("0", "7") + read("1", "7"), Options{Readings: "initial=inferred"}, engine.Valid, "process 0 found it (line 2)"},
+		{"not stated", read("0", "7") + read("1", "7"), Options{}, engine.Undecided, ""},
 		{"and wrong later", read("0", "7") + good + read("1", "7"), Options{Batch: 2}, engine.Invalid, "process 0 found it (line 2)"},
 		{"not wanted", read("0", "7"), Options{Infer: -1}, engine.Invalid, ""},
 		{"too late", good + read("0", "1") + read("0", "7"), Options{Infer: 4}, engine.Invalid, ""},
@@ -72,7 +72,7 @@ func TestRecordedHistories(t *testing.T) {
 }
 
 // In zeros, key 1 shows that it starts as 0. A write may explain the read of key 0, so that
-// key shows nothing, and the inferred values alone would raise a question.
+// key shows nothing.
 const zeros = `{:process 0 :type :invoke :f :txn :value [[:read 1 nil]]}
 {:process 0 :type :ok :f :txn :value [[:read 1 0]]}
 {:process 1 :type :invoke :f :txn :value [[:write 0 0]]}
@@ -81,35 +81,16 @@ const zeros = `{:process 0 :type :invoke :f :txn :value [[:read 1 nil]]}
 {:process 1 :type :ok :f :txn :value [[:write 0 0]]}
 `
 
-func TestADefaultReplacesDoubtfulValuesIfItFits(t *testing.T) {
+func TestAStatedBlankMustFitEveryKey(t *testing.T) {
 	const emptyKey = `{:process 0 :type :invoke :f :txn :value [[:read 2 nil]]}
 {:process 0 :type :ok :f :txn :value [[:read 2 nil]]}
 `
-	for text, want := range map[string]engine.Outcome{zeros: engine.Valid, zeros + emptyKey: engine.Undecided} {
-		checker := newChecker(t, newModel(t, "multi-register", model.Options{}), Options{Batch: 1})
+	for text, want := range map[string]engine.Outcome{zeros: engine.Valid, zeros + emptyKey: engine.Invalid} {
+		checker := newChecker(t, newModel(t, "multi-register", model.Options{}), Options{Batch: 1, Readings: "initial=empty"})
 		events, err := format.NewReader(t.Context(), strings.NewReader(text), "h", format.Options{})
 		require.NoError(t, err)
 		require.NoError(t, Follow(t.Context(), checker, events, Loop{}))
 		s := checker.Status()
 		require.Equal(t, want, s.Outcome, s.Why)
 	}
-}
-
-func TestCloseReportsThatTheTrialOfADefaultWasInterrupted(t *testing.T) {
-	checker := newChecker(t, newModel(t, "multi-register", model.Options{}), Options{Batch: 1})
-	events, err := format.NewReader(t.Context(), strings.NewReader(zeros), "h", format.Options{})
-	require.NoError(t, err)
-	for range strings.Lines(zeros) {
-		e, err := events.Read()
-		require.NoError(t, err)
-		require.NoError(t, checker.Add(t.Context(), e))
-	}
-	require.NoError(t, checker.Flush(t.Context())) // so that only the trial is left
-
-	canceled, cancel := context.WithCancel(t.Context())
-	cancel()
-	require.ErrorIs(t, checker.Close(canceled), context.Canceled)
-
-	require.NoError(t, checker.Close(t.Context()))
-	require.Equal(t, engine.Valid, checker.Status().Outcome)
 }

@@ -23,7 +23,7 @@ func ambiguous(rng *rand.Rand, results []history.Value) []history.Event {
 		switch n := rng.IntN(16); {
 		case e.Type != history.EventOK:
 		case n == 0:
-			e.Hint = history.HintFailed
+			e.Type, e.Hint = history.EventFail, history.HintFailed
 		case e.F == "write" && n == 1:
 			e.Hint = history.HintRefused
 		case e.F == "write" && n < 6:
@@ -40,42 +40,42 @@ func ambiguous(rng *rand.Rand, results []history.Value) []history.Event {
 	return events
 }
 
+// TestReadingsAgreeWithCheck answers some of the questions. The rest must be asked by both.
 func TestReadingsAgreeWithCheck(t *testing.T) {
 	m := newModel(t, "register", model.Options{HasInit: true})
 	verdicts := map[engine.Outcome]int{}
-	for seed := range uint64(150) {
+	for seed := range uint64(300) {
 		rng := rand.New(rand.NewPCG(seed, 5))
-		results := []history.Value{history.String("ok"), history.String("no"), history.String("timeout")}
-		retroactive := seed%4 == 0 // the first 1 makes each earlier 0 a refusal
-		if retroactive {
-			results = []history.Value{history.Int(0), history.Int(1)}
+		results := []history.Value{history.String("ok"), history.String("no"), history.String("timeout"), history.Int(0), history.Int(1)}
+		var readings history.Readings
+		for _, question := range []string{"fail", "not-found", "refusals", "results", "replies"} {
+			if answers := history.Answers(question); rng.IntN(8) > 0 {
+				readings = readings.Or(answers[rng.IntN(2)].Reading)
+			}
 		}
-		c := newChecker(t, m, Options{Infer: []int{-1, 2, 10, 25}[rng.IntN(4)], Batch: 1 + rng.IntN(8)})
+		c := newChecker(t, m, Options{Infer: []int{-1, 2, 10, 25}[rng.IntN(4)], Batch: 1 + rng.IntN(8), Readings: readings})
 		var b history.Builder
 		for _, e := range ambiguous(rng, results) {
 			require.NoError(t, b.Add(e))
 			require.NoError(t, c.Add(t.Context(), e))
-			if c.Status().Outcome == engine.Invalid {
-				break
-			}
 		}
 		require.NoError(t, c.Close(t.Context()))
-		want, err := linearizability.Check(t.Context(), m, b.History(), linearizability.Options{NoExplanation: true})
+
+		h := b.History()
+		h.Readings = readings
+		want, err := linearizability.Check(t.Context(), m, h, linearizability.Options{NoExplanation: true})
 		require.NoError(t, err)
 		got := c.Status()
-		if got.Outcome != engine.Undecided || !retroactive {
-			require.Equal(t, want.Outcome, got.Outcome, "seed %d: Check: %s; Checker: %s", seed, want.Why, got.Why)
-		}
-		if len(c.others) > 0 {
-			verdicts[got.Outcome]++
-		}
+		require.Equal(t, want.Outcome, got.Outcome, "seed %d: Check: %s; Checker: %s", seed, want.Why, got.Why)
+		require.Len(t, got.Questions, len(want.Questions), "seed %d", seed)
+		verdicts[got.Outcome]++
 	}
 	for _, outcome := range []engine.Outcome{engine.Valid, engine.Invalid, engine.Undecided} {
 		require.Greater(t, verdicts[outcome], 7, "ambiguous histories that are %s", outcome)
 	}
 }
 
-func TestStatusComparesRunningReadings(t *testing.T) {
+func TestALateQuestionWithdrawsTheVerdict(t *testing.T) {
 	c := newChecker(t, newModel(t, "register", model.Options{}), Options{Infer: 2})
 	call := func(f string, input, output history.Value) engine.Outcome {
 		require.NoError(t, c.Add(t.Context(), history.Event{Type: history.EventInvoke, F: f, Value: input, HasProcess: true}))
@@ -83,9 +83,10 @@ func TestStatusComparesRunningReadings(t *testing.T) {
 		require.NoError(t, c.Flush(t.Context()))
 		return c.Status().Outcome
 	}
-	require.Equal(t, engine.Valid, call("write", history.Int(5), history.Int(1)))
-	require.Equal(t, engine.Valid, call("write", history.Int(6), history.Int(0)))
-	require.Equal(t, engine.Undecided, call("read", history.Nil, history.Int(6)))
+	require.Equal(t, engine.Valid, call("write", history.Int(5), history.Bool(true)))
+	require.Equal(t, engine.Valid, call("read", history.Nil, history.Int(5)))
+	require.Equal(t, engine.Undecided, call("write", history.Int(6), history.Int(0)))
+	require.Equal(t, "results", c.Status().Questions[0].Name)
 }
 
 // A result that looks like an encoding is plain data if some call has it as its
@@ -128,19 +129,6 @@ func TestAnOpenOperationCanRestartTheCheck(t *testing.T) {
 
 	require.NoError(t, c.Close(t.Context()))
 	require.Equal(t, first.Assumptions, c.Status().Assumptions, "the open operation counts once")
-}
-
-func TestAnOpenDeleteDoesNotWithdrawAViolation(t *testing.T) {
-	c := newChecker(t, newModel(t, "kv", model.Options{}), Options{Infer: -1})
-	key := history.String("a")
-	addAndClose(t, c, []history.Event{
-		{Type: history.EventInvoke, F: "put", Key: key, Value: history.Int(5)},
-		{Type: history.EventOK, F: "put", Key: key},
-		{Type: history.EventInvoke, F: "get", Key: key},
-		{Type: history.EventOK, F: "get", Key: key, Value: history.Int(0)},
-		{Type: history.EventInvoke, F: "delete", Key: history.String("b")},
-	})
-	require.Equal(t, engine.Invalid, c.Status().Outcome, c.Status().Why)
 }
 
 // addAndClose checks the events of a single process.
