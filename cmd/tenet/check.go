@@ -257,10 +257,12 @@ func limit(ctx context.Context, o linearizability.Options) (context.Context, con
 
 // gcPercent is the garbage collector's GOGC. While an object with a large
 // history is checked, it is largeGCPercent: the engines allocate several times
-// the size of the history, which would otherwise never be collected.
+// the size of the history, which would otherwise never be collected. For the
+// small objects of many keys they allocate less.
 const (
 	gcPercent      = 400
 	largeGCPercent = 70
+	keyedGCPercent = 200
 	largeHistory   = 500_000 // operations
 	// collectedHistory is the size from which the garbage of reading is worth a collection.
 	collectedHistory = 20_000
@@ -301,7 +303,11 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 		return err
 	}
 	if len(h.Operations) >= largeHistory && o.Memory > 0 {
-		debug.SetGCPercent(largeGCPercent)
+		percent := largeGCPercent
+		if !h.Operations[0].Key.IsNil() {
+			percent = keyedGCPercent
+		}
+		debug.SetGCPercent(percent)
 	}
 	if len(h.Operations) >= collectedHistory {
 		runtime.GC() // so that the check reuses the memory of the reader, or of an earlier check

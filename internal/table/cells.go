@@ -22,6 +22,9 @@ type splitter struct {
 	// unread is the rest of the latest line, and needsBreak is true until its end is read.
 	unread     string
 	needsBreak bool
+	// cells is the result of the latest cut, if reusesCells lets the next one overwrite it.
+	cells       []string
+	reusesCells bool
 }
 
 // noSeparator stands in for the separator of a single column. It is no character.
@@ -35,6 +38,7 @@ func newSplitter(separator byte, nextLine func() (string, int, error)) (*splitte
 	s.csv = csv.NewReader(s)
 	s.csv.Comma = cmp.Or(rune(separator), noSeparator)
 	s.csv.FieldsPerRecord = -1
+	s.csv.TrimLeadingSpace = separator != '\t' // that would also trim an empty cell
 	return s, nil
 }
 
@@ -68,12 +72,13 @@ func (s *splitter) push(line string) {
 
 // split splits a line into cells. It reads more lines while a quote is open.
 func (s *splitter) split(text string, line int) ([]string, error) {
+	if s.separator != 0 && s.separator != ' ' && !strings.Contains(text, `"`) {
+		return s.cut(text, line)
+	}
 	s.lines, s.size = s.lines[:0], 0
 	if strings.HasSuffix(text, " ") && strings.Count(text, `"`)%2 == 0 { // the space is outside of quotes
 		text = strings.TrimRight(text, " ")
 	}
-	// Trimming is slow, and would take a tab for a space. Only a quote needs it, or a space as the separator.
-	s.csv.TrimLeadingSpace = s.separator == ' ' || s.separator != '\t' && strings.Contains(text, `"`)
 	s.push(text)
 	rows := s.csv
 	cells, err := rows.Read()
@@ -88,13 +93,36 @@ func (s *splitter) split(text string, line int) ([]string, error) {
 		return nil, err
 	}
 	if len(cells) > MaxColumns {
-		return nil, Errorf(line, "more than %d columns: expected one record per line", MaxColumns)
+		return nil, tooWide(line)
 	}
 	s.trim(rows, cells)
 	if s.separator == ' ' {
 		cells = joinTimes(cells)
 	}
 	return cells, nil
+}
+
+// cut splits a line without quotes. There is nothing to decode in it, and encoding/csv
+// would take a tenth of the time of checking a large history.
+func (s *splitter) cut(text string, line int) ([]string, error) {
+	var cells []string
+	if s.reusesCells {
+		cells = s.cells[:0]
+	}
+	for cell := range strings.SplitSeq(text, string(rune(s.separator))) {
+		if len(cells) == MaxColumns {
+			return nil, tooWide(line)
+		}
+		cells = append(cells, strings.TrimSpace(cell))
+	}
+	if s.reusesCells {
+		s.cells = cells
+	}
+	return cells, nil
+}
+
+func tooWide(line int) error {
+	return Errorf(line, "more than %d columns: expected one record per line", MaxColumns)
 }
 
 // withBareQuotes returns a reader of the current row that accepts a quote inside a cell

@@ -144,7 +144,7 @@ func (r *Reader) isHeader(row Row) bool { return r.HasHeader && slices.Equal(row
 // All returns the rows of data. It ends after an error, and can be used once.
 func (r *Reader) All() iter.Seq2[Row, error] {
 	return func(yield func(Row, error) bool) {
-		r.cells.csv.ReuseRecord = r.ReuseCells
+		r.cells.reusesCells = r.ReuseCells
 		for i := 0; ; i++ {
 			var row Row
 			var err error

@@ -8,6 +8,7 @@ import (
 	"testing/iotest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/table"
@@ -43,12 +44,12 @@ func TestRows(t *testing.T) {
 		"2026-03-01 12:00:00  a\n2026-03-01 1:00 PM b": "1|2 1:2026-03-01 12:00:00|a 2:2026-03-01 1:00 PM|b",
 		"0,\" a,\"\"\n#b\"\n#c\n#N/A,d\"":              "1|2 1:0| a,\"\n#b 4:#N/A|d\"",
 		"0,a\n1,b,c":                                   `line 2: 3 columns, expected 2; quote a value that contains ','`,
-		"0,a\n1,\"b\n2,c":                              "line 2: a quote is not closed",
-		"0,\"a\"b":                                     `line 1: "b" follows a closing quote: write a quote inside quotes as ""`,
+		"0,a\n1,\"b\n2,c":                              `line 2: a quote is not closed, or text follows a closing quote: write a quote inside quotes as ""`,
+		"0,\"a\"b":                                     `line 1: a quote is not closed, or text follows a closing quote: write a quote inside quotes as ""`,
 		"PK\x03\x04\x00":                               "line 1: the input is not text: unpack an archive, save a workbook as CSV, or save UTF-16 with a byte order mark",
-		"\xff\xfe1\x002":                               "line 1: the UTF-16 text ends in the middle of a character",
+		"\xff\xfe1\x002":                               "line 1: the UTF-16 text is cut off, or has an invalid character: expected a complete file",
 	} {
-		require.Equal(t, want, read(iotest.OneByteReader(strings.NewReader(text))), "%q", text)
+		assert.Equal(t, want, read(iotest.OneByteReader(strings.NewReader(text))), "%q", text)
 	}
 	require.True(t, strings.HasSuffix(read(strings.NewReader(strings.Repeat("1,a\n", 3000))), " 2999:1|a 3000:1|a"))
 	require.Equal(t, "unexpected EOF", read(iotest.ErrReader(io.ErrUnexpectedEOF)))

@@ -50,12 +50,12 @@ func CheckPartition(m model.Model, h *history.History, parts [][]int32) error {
 				continue
 			}
 			o := object{key: h.Operations[i].Key}
-			if partitioner == nil {
-				whole[o.key] = true
-			} else if k, ok := partitioner.PartitionKey(op.Action); !ok {
-				whole[o.key] = true
-			} else if !whole[o.key] {
-				o.part = k
+			if partitioner != nil {
+				if k, ok := partitioner.PartitionKey(op.Action); !ok {
+					whole[o.key] = true
+				} else if !whole[o.key] {
+					o.part = k
+				}
 			}
 			if pass == 2 && !check(o, part[i]) {
 				return fmt.Errorf("partition: operation %d is in no part, or in another than its object", i)

@@ -226,6 +226,9 @@ func (c *calls) setOperation(h *history.History, op *history.Operation, r *recor
 		op.Output = history.Nil
 	}
 	c.setVersion(op, r)
+	if op.Input.Kind() == history.KindBool && op.Input == op.Output && !op.Key.IsNil() && isDelete(op.F) {
+		op.Input = history.Nil // the one value says whether the key existed
+	}
 	if op.Status == history.OK && op.Output == op.Input && op.Output == r.cells[roleOutput] && mayBeMoreThanEcho(op) {
 		op.Hint = history.HintResult
 	}
@@ -274,7 +277,9 @@ func (c *calls) history() (*history.History, error) {
 	if reads > 0 && results == 0 && c.mayHaveResults() {
 		return nil, fail(c.name, 0, noResults(c.ignoredNote(), "output"))
 	}
-	if err := c.requirePlainResults(h.Operations); err != nil {
+	if c.opts.file != "" { // other files have the writes that these reads return
+		c.opts.lastRecords = c
+	} else if err := c.requirePlainResults(c.name, h.Operations); err != nil {
 		return nil, err
 	}
 	c.opts.clock = clocks[0].Kind()

@@ -467,5 +467,10 @@ func (d *draft) writeReadings() {
 // isProbablyNoResult reports whether an open field has a value in each record, and the
 // input still lacks a time or the operation. It only saves the user a line.
 func (d *draft) isProbablyNoResult(col *column) bool {
-	return col.isNamedLikeOutcome || col.filledRows == d.rows && col.usual != roleOutput && (d.lacksTime() || d.column[roleOp] == "")
+	if col.isNamedLikeOutcome {
+		return true
+	}
+	// Each call on a counter may have a result.
+	mayBeResult := col.usual == roleOutput || d.hasFunction(isAddition)
+	return col.filledRows == d.rows && !mayBeResult && (d.lacksTime() || d.column[roleOp] == "")
 }

@@ -100,6 +100,11 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 	if _, err := limited(all, sortByTime(all, &total, &opts), &opts); err != nil {
 		return nil, total, fmt.Errorf("%w (%s)", err, lines)
 	}
+	if opts.lastRecords != nil {
+		if err := opts.lastRecords.requirePlainResults(all.Name, all.Operations); err != nil {
+			return nil, total, fmt.Errorf("%w (%s)", err, lines)
+		}
+	}
 	finish(all, &total, &opts)
 	return all, total, nil
 }

@@ -61,6 +61,8 @@ type Options struct {
 	statements bool
 	// survey, if not nil, receives the records in place of a history.
 	survey *survey
+	// lastRecords is set by reading one of several files of records.
+	lastRecords *calls
 	// clock is set by reading: the kind of times that the input has.
 	clock string
 	// timeScale is set by reading too; see [history.History.TimeScale].

@@ -61,7 +61,7 @@ func (r *results) addUnwritten(read, update *history.Operation) {
 
 // requirePlainResults returns an error for such a result, unless the user has said how
 // results are spelled.
-func (c *calls) requirePlainResults(ops []history.Operation) error {
+func (c *calls) requirePlainResults(name string, ops []history.Operation) error {
 	if c.opts.Mapping.setting(encodingSetting) != "" || c.opts.Readings.Answer("replies") != "" {
 		return nil
 	}
@@ -74,7 +74,7 @@ func (c *calls) requirePlainResults(ops []history.Operation) error {
 	if read == nil {
 		return nil
 	}
-	return fail(c.name, int(read.CallLine), fmt.Sprintf("%s returns %s, which no call writes: expected a --mapping %s; to compare results as they are, pass --reading replies=literal",
+	return fail(name, int(read.CallLine), fmt.Sprintf("%s returns %s, which no call writes: expected a --mapping %s; to compare results as they are, pass --reading replies=literal",
 		read.F, opfield.Short(read.Output), remedy))
 }
 
@@ -86,8 +86,10 @@ func (c *calls) doubtfulResult(ops []history.Operation, r *results) (read *histo
 		}
 		found := e.matches(ops)
 		for _, op := range r.unwritten {
-			// 1 and "1" differ in their type, which has an error of its own.
-			if v, matches := found[op.Output]; matches && textOf(v) != textOf(op.Output) {
+			v, matches := found[op.Output]
+			// 1 and "1" differ in their type, which has an error of its own. 31 is the hex of "1" by chance.
+			areIntegers := v.Kind() == history.KindInt && op.Output.Kind() == history.KindInt
+			if matches && textOf(v) != textOf(op.Output) && !areIntegers {
 				c.need(encodingSetting)
 				return op, fmt.Sprintf("with encoding = %s, if it stands for %s", e.name, opfield.Short(v))
 			}

@@ -59,7 +59,7 @@ func takeSurvey(opts Options, read func(Options) (*history.History, error)) *sur
 	if requireOneSpelling(h) != nil {
 		s.needs.add("types")
 	}
-	_ = s.requirePlainResults(h.Operations) // it records what is needed
+	_ = s.requirePlainResults(s.name, h.Operations) // it records what is needed
 	return s
 }
 

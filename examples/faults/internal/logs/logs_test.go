@@ -2,7 +2,6 @@ package logs_test
 
 import (
 	"cmp"
-	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
