@@ -23,6 +23,8 @@ var goneNames = []string{
 	// These were aliases of internal functions, which only Tenet's checks call.
 	"rafttest.Abstraction",
 	"twopctest.Abstraction",
+	// The reader itself asks about every field without a role.
+	"format.Review",
 }
 
 // programEdits do to the release's Go code what an upgrade step tells a user to do.
@@ -40,4 +42,9 @@ var programEdits = []edit{
 // scriptEdits do the same to the "sh run" blocks of a page. For example:
 //
 //	{files: "README.md", old: "check calls.csv", new: "check --model kv calls.csv"},
-var scriptEdits []edit
+var scriptEdits = []edit{
+	// The model of a history is no longer guessed.
+	{files: "README.md", old: "check calls.csv", new: "check --model kv calls.csv"},
+	{files: "docs/check/anomalies.md", old: "check --page none skew.edn", new: "check --model list-append --page none skew.edn"},
+	{files: "docs/check/checking-histories.md", old: "tenet history check ", new: "tenet history check --model kv "},
+}
