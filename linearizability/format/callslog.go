@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -34,6 +35,7 @@ func isCallsLog(text []byte, chosen map[string]string) bool {
 func (c *calls) readLog(r io.Reader) error {
 	c.untyped, c.numbers = true, &table.Numbers{Decimal: "."}
 	lines := table.NewLines(r)
+	var row []field
 	for {
 		line, err := lines.Next()
 		if errors.Is(err, io.EOF) {
@@ -45,17 +47,17 @@ func (c *calls) readLog(r io.Reader) error {
 		if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "# ") {
 			continue
 		}
-		if err := c.addRow(lines.Number, c.logFields(line)); err != nil {
+		row = c.logFields(row[:0], line)
+		if err := c.addRow(lines.Number, row); err != nil {
 			return err
 		}
 	}
 }
 
-// logFields returns the groups of the mapping's pattern for lines. Without one, it
-// returns the words: those without a name are numbered from 1, and a JSON object
+// logFields appends the groups of the mapping's pattern for lines to row. Without one, it
+// appends the words: those without a name are numbered from 1, and a JSON object
 // at the end has its own fields.
-func (c *calls) logFields(line string) []field {
-	var row []field
+func (c *calls) logFields(row []field, line string) []field {
 	add := func(name, text string) {
 		col := c.columnOf(nil, history.String(name))
 		row = c.expand(row, c.cellField(col, text))
@@ -65,26 +67,43 @@ func (c *calls) logFields(line string) []field {
 		return row
 	}
 	position := 0
-	for _, at := range logWord.FindAllStringSubmatchIndex(line, -1) {
-		text := line[at[4]:at[5]]
-		isNamed := at[2] >= 0
-		if !isNamed && strings.HasPrefix(text, "{") {
-			if object := valueCell(line[at[4]:]); object.Kind() == history.KindMap {
+	for line != "" {
+		name, text, rest := cutLogWord(line)
+		if name == "" && strings.HasPrefix(text, "{") {
+			if object := valueCell(line); object.Kind() == history.KindMap {
 				return c.objectFields(row, object.Entries())
 			}
 		}
-		if !isNamed && text == "" {
-			continue
+		line = strings.TrimLeft(rest, logSpaces)
+		if strings.HasPrefix(text, `"`) {
+			if unquoted, err := strconv.Unquote(text); err == nil {
+				text = unquoted
+			}
 		}
-		if unquoted, err := strconv.Unquote(text); err == nil && text[0] == '"' {
-			text = unquoted
-		}
-		if isNamed {
-			add(line[at[2]:at[3]], text)
-		} else {
+		if name == "" {
 			position++
-			add(strconv.Itoa(position), text)
+			name = strconv.Itoa(position)
 		}
+		add(name, text)
 	}
 	return row
+}
+
+// logSpaces are the characters that \S does not match.
+const logSpaces = " \t\n\f\r"
+
+// cutLogWord returns the match of logWord at the start of a line, and the rest of the
+// line. The expression is slow, so it only gets the unusual words.
+func cutLogWord(line string) (name, text, rest string) {
+	end := strings.IndexAny(line, logSpaces)
+	if end < 0 {
+		end = len(line)
+	}
+	name, text, isNamed := strings.Cut(line[:end], "=")
+	isUnusual := func(r rune) bool { return r != '_' && !unicode.IsLetter(r) }
+	if isNamed && name != "" && !strings.ContainsFunc(name, isUnusual) && !strings.ContainsAny(text, `"[`) {
+		return name, text, line[end:]
+	}
+	word := logWord.FindStringSubmatch(line)
+	return word[1], word[2], line[len(word[0]):]
 }
