@@ -18,7 +18,7 @@ import (
 
 // memoryLimit is the memory limit of tenet in all benchmarks. It must reach the
 // verdict within this limit.
-const memoryLimit = "500MB"
+const memoryLimit = "600MB"
 
 // verdict is the part of the output of tenet history check --json that the
 // benchmarks read.

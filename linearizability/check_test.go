@@ -140,9 +140,11 @@ func TestInitialValuesOfIndependentRegisters(t *testing.T) {
 
 	h = read(t, ops("0 read -> 7", "1 read -> 0")...)
 	h.Operations[0].Key, h.Operations[1].Key = x, y
+	h.StartsEmpty = false
 	v = check(t, newModel(t, "register", model.Options{}), h, linearizability.Options{})
 	require.Equal(t, engine.Undecided, v.Outcome, "x may have been in use, or 7 is garbage")
-	require.Contains(t, v.Why, "key :y starts as 0")
+	require.Len(t, v.Questions, 1)
+	require.Equal(t, "initial", v.Questions[0].Name)
 	h.Readings = "initial=default"
 	v = check(t, newModel(t, "register", model.Options{}), h, linearizability.Options{})
 	require.Equal(t, engine.Invalid, v.Outcome)

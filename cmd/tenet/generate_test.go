@@ -81,8 +81,9 @@ func TestGeneratedHistoriesHold(t *testing.T) {
 		require.Equal(t, exitHolds, code, "%s %v: %s%s", model, generate, out, errs)
 	}
 	for _, model := range generateModels() {
+		check := map[string][]string{"semaphore": {"--permits", "1"}}[model]
 		for _, format := range []string{"jepsen-edn", "jepsen-json"} {
-			holds(model, []string{"--format", format}, nil)
+			holds(model, []string{"--format", format}, check)
 		}
 	}
 	holds("kv", []string{"--isolation", "strict-serializable"}, nil)

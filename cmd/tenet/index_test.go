@@ -12,6 +12,7 @@ import (
 	"testing"
 	"text/tabwriter"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sample"
@@ -27,6 +28,7 @@ func (r indexRow) flags() []string {
 	for note, arguments := range map[string][]string{
 		"negative balances allowed": {"--negative-balances"},
 		"group size 3":              {"--group-size", "3"},
+		"registers start as 0":      {"--init", "0"},
 		"a :fail cas means the value was observed to differ": {"--failed-cas", "observed"},
 	} {
 		if strings.Contains(r.Notes, note) {
@@ -58,13 +60,17 @@ func TestIndex(t *testing.T) {
 		var out, errs bytes.Buffer
 		args := append([]string{"history", "check", "--json", "--page", "none"}, row.flags()...)
 		code := run(append(args, row.Path), nil, &out, &errs)
-		require.Empty(t, errs.String(), row.Name)
+		if !assert.Empty(t, errs.String(), row.Name) {
+			continue
+		}
 		var r struct {
 			Verdict, Format, Consistency, Engine, Why string
 			Certified                                 bool
 		}
 		require.NoError(t, json.Unmarshal(out.Bytes(), &r), row.Name)
-		require.Equal(t, strings.Fields(row.Verdict)[0], r.Verdict, "%s: %s", row.Name, r.Why)
+		if !assert.Equal(t, strings.Fields(row.Verdict)[0], r.Verdict, "%s: %s", row.Name, r.Why) {
+			continue
+		}
 		require.Equal(t, row.Format, r.Format, row.Name)
 		require.Equal(t, map[string]int{"valid": exitHolds, "invalid": exitViolated}[r.Verdict], code, row.Name)
 		if r.Consistency != "" {

@@ -15,7 +15,7 @@ import (
 // Names are in canonical form.
 var (
 	// logNames describe the record, and not the call.
-	logNames = strings.Fields("index seq line level logger metadata id opid callid reqid requestid traceid spanid")
+	logNames = strings.Fields("index opindex seq line level logger metadata id opid callid reqid requestid traceid spanid")
 	// serverNames may as well name the client or the key, if no other field does.
 	serverNames = strings.Fields("node host server endpoint replica")
 )

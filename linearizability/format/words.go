@@ -47,7 +47,7 @@ var (
 	noErrors = strings.Fields("ok success succeeded none nil null noerror errnone na false 0 00000")
 
 	// An error needs only to contain one of these phrases.
-	interruptions = strings.Split("timeout,timed out,deadline,canceled,cancelled,unavailable,unreachable,indeterminate,eof,broken pipe,"+
+	interruptions = strings.Split("timeout,timed out,deadline,canceled,cancelled,unavailable,unreachable,indeterminate,eof,broken pipe,"+ //nolint:misspell // gRPC's spelling
 		"connection refused,connection reset,connection closed,connection lost,closed network connection,no route,no such host,"+
 		"not leader,no leader,leader changed,econnrefused,econnreset,etimedout", ",")
 	rollbacks = strings.Split("could not serialize access,deadlock detected,deadlock found when trying to get lock", ",")

@@ -32,7 +32,7 @@ func (s *source) Read(p []byte) (int, error) {
 		return 0, errTooLong
 	}
 	n, err := s.r.Read(p)
-	if err != nil && err != io.EOF { //nolint:errorlint // an error that wraps io.EOF is a failure, not the end
+	if err != nil && err != io.EOF { // an error that wraps io.EOF is a failure, not the end
 		s.err = err
 	}
 
