@@ -24,6 +24,8 @@ type calls struct {
 	records records
 	// current is the record that is being read.
 	current record
+	// parts has its fields with asPart so far.
+	parts map[role][]history.Value
 	// rows counts the records of the input. skipped and external count those that
 	// the mapping skips, and those of Jepsen's nemesis.
 	rows, skipped, external int
@@ -74,6 +76,7 @@ func newCalls(format Format, name string, opts *Options) *calls {
 		info:           Info{Format: format},
 		outcomeFields:  opts.Mapping.outcomeFields(),
 		outcomesSeen:   map[string]bool{},
+		parts:          map[role][]history.Value{},
 		ignoresTypes:   opts.Mapping.setting("types") != "",
 		hasEvents:      opts.Mapping.gives(roleEvent) || opts.Fields["event"] != "" && opts.Fields["event"] != noMeaning,
 		unlistedErrors: map[string]sense{"unknown": erred, "ok": success}[opts.Readings.Answer("error-texts")],

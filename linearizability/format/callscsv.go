@@ -222,6 +222,13 @@ func parseCell(text string) (_ history.Value, isTyped bool) {
 	if isTrue := strings.EqualFold(text, "true"); isTrue || strings.EqualFold(text, "false") {
 		return history.Bool(isTrue), true
 	}
+	if text == "set()" { // Python has no other way to print it
+		return history.List(), true
+	}
+	if isTuple := strings.HasPrefix(text, "(") && strings.Contains(text, ","); isTuple {
+		v, err := json.Decode(pythonAsJSON(text))
+		return v, err == nil
+	}
 	if !strings.HasPrefix(text, "[") && !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "#{") {
 		return history.Nil, false
 	}
@@ -239,19 +246,22 @@ func parseCell(text string) (_ history.Value, isTyped bool) {
 
 // pythonToken matches the parts of Python's repr that JSON spells otherwise, and strings
 // in double quotes, which must stay as they are.
-var pythonToken = regexp.MustCompile(`"[^"\\]*"|'[^'\\]*'|\b(?:None|True|False)\b|[()]`)
+var pythonToken = regexp.MustCompile(`"[^"\\]*"|b?'[^'\\]*'|\b(?:None|True|False)\b|[()]`)
 
 var pythonWords = map[string]string{"None": "null", "True": "true", "False": "false", "(": "[", ")": "]"}
 
 // pythonAsJSON translates a list, dict or set as Python prints it, such as ['a', None].
 func pythonAsJSON(text string) string {
 	hasColon := strings.Contains(pythonToken.ReplaceAllString(text, ""), ":")
-	if strings.HasPrefix(text, "{") && strings.HasSuffix(text, "}") && !hasColon && strings.Contains(text, "'") { // a set
+	if strings.HasPrefix(text, "{") && strings.HasSuffix(text, "}") && !hasColon { // a set
 		text = "[" + text[1:len(text)-1] + "]"
 	}
 	return pythonToken.ReplaceAllStringFunc(text, func(token string) string {
 		if token[0] == '\'' {
 			return strconv.Quote(token[1 : len(token)-1])
+		}
+		if token[0] == 'b' { // bytes stay as they would be in a cell of their own
+			return strconv.Quote(token)
 		}
 		return cmp.Or(pythonWords[token], token)
 	})
@@ -281,35 +291,4 @@ func withoutSymbols(v history.Value) history.Value {
 		return history.Map(entries...)
 	}
 	return v
-}
-
-// typeValues gives the values of a table their types. They are all text if the
-// calls append to text, because a table cannot distinguish 12 from "12". For
-// several files, [OpenAll] decides this.
-func (c *calls) typeValues() {
-	areText := c.opts.text || c.opts.file == "" && c.hasOperation(isAppend) && !c.hasLists()
-	for _, r := range []role{roleValue, roleInput, roleOutput, roleOld, roleNew, roleIfValue} {
-		for i, v := range c.records.filled(r) {
-			switch {
-			case !areText:
-				*v = typedCell(*v)
-			case r == roleOutput && isCAS(strings.ToLower(textOf(c.records.cell(i, roleOp)))): // it still returns a boolean
-				*v = typedCell(*v)
-			case v.Kind() == history.KindInt:
-				*v = history.String(v.String())
-			}
-		}
-	}
-}
-
-// hasLists reports whether some value of a table is a list.
-func (c *calls) hasLists() bool {
-	for r := roleValue; r <= roleNew; r++ {
-		for _, v := range c.records.filled(r) {
-			if typedCell(*v).Kind() == history.KindList {
-				return true
-			}
-		}
-	}
-	return false
 }

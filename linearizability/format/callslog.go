@@ -20,7 +20,7 @@ const logLine = "line"
 // logWord matches NAME=VALUE or VALUE. A value may be in quotes or brackets.
 var logWord = regexp.MustCompile(`(?:([\pL_][\pL\d_.-]*)=)?("(?:[^"\\]|\\.)*"|\[[^\]]*\]|\S*)`)
 
-// isCallsLog reports whether a line has NAME=VALUE for an operation and two more roles.
+// isCallsLog reports whether a line has NAME=VALUE for an operation, and for a client or two more roles.
 func isCallsLog(text []byte, chosen map[string]string) bool {
 	line, _, _ := bytes.Cut(text, []byte("\n"))
 	var found []role
@@ -29,7 +29,7 @@ func isCallsLog(text []byte, chosen map[string]string) bool {
 			found = append(found, r)
 		}
 	}
-	return len(found) >= 3 && slices.Contains(found, roleOp)
+	return slices.Contains(found, roleOp) && (len(found) >= 3 || slices.Contains(found, roleClient))
 }
 
 func (c *calls) readLog(r io.Reader) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/format/internal/number"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/spelling"
 )
 
 // This file gives roles to the fields of a record, whatever its syntax.
@@ -43,6 +44,10 @@ type column struct {
 
 	// isIgnored is true if a record had a value in the column that nothing has taken.
 	isIgnored bool
+	// reportsFailure is true if such a value looked like an outcome.
+	reportsFailure bool
+	// isPart is true if the field is one element of the list that its role has.
+	isPart bool
 	// isType is true if the field is named type, which may be the operation or the status.
 	isType bool
 	// hasOutcomes is true if the mapping lists outcomes of the field.
@@ -139,6 +144,7 @@ func (c *calls) assignRole(col *column) {
 	case isMapped:
 		name, more, _ := strings.Cut(meaning, " ")
 		col.meaning, col.role, col.alsoOld = name, roleNamed(name), more == roles[roleOld].name
+		col.isPart = more == asPart
 		col.unit = cmp.Or(timeUnits[more], col.unit)
 		if function, found := strings.CutPrefix(more, ofOperation); found {
 			col.operation, c.hasOperationFields = function, true
@@ -330,6 +336,7 @@ func (c *calls) addRow(line int, row []field) error {
 	r := &c.current
 	*r = record{recordInfo: recordInfo{line: int32(line), returnLine: int32(line), position: int32(c.rows)}}
 	c.rows++
+	clear(c.parts)
 	for _, f := range row {
 		if !f.hasOutcomes {
 			c.set(r, f)
@@ -361,6 +368,9 @@ func (c *calls) addRow(line int, row []field) error {
 func (c *calls) set(r *record, f field) {
 	if f.role == noRole {
 		f.isIgnored = f.isIgnored || !f.value.IsNil()
+		if f.meaning == "" && !f.reportsFailure {
+			f.noteFailure(f.value)
+		}
 		return
 	}
 	if !f.isClaimed || f.role != f.column.role {
@@ -368,6 +378,10 @@ func (c *calls) set(r *record, f field) {
 	}
 	if f.sumUnit != 0 {
 		c.conflict = cmp.Or(c.conflict, r.addTerm(f))
+		return
+	}
+	if f.isPart {
+		c.addPart(r, f)
 		return
 	}
 	v := f.value
@@ -392,7 +406,31 @@ func (c *calls) set(r *record, f field) {
 		c.info.note(fmt.Sprintf("a call has two values for %q; the last one is used", roles[f.role].name))
 		earlier = history.Nil
 	}
+	isValue := f.role >= roleValue && f.role <= roleOutput
+	if isValue && !isZero(earlier) && !isZero(v) && earlier != v {
+		c.info.note(fmt.Sprintf("a call has two values for %q; the first one is used, unless both fields are a %[1]s %s", roles[f.role].name, asPart))
+	}
 	r.cells[f.role] = combine(f.role, earlier, v)
+}
+
+// asPart follows the role of each field that is an element of one list.
+const asPart = "part"
+
+// addPart adds a field to the list in the cell of its role. A single part is no list.
+func (c *calls) addPart(r *record, f field) {
+	v := f.typed()
+	if spelling.IsFraction(v) && f.untyped {
+		x, _ := strconv.ParseFloat(textOf(v), 64) // it has only digits and a point
+		v = history.Float(x)
+	}
+	if v.IsNil() {
+		return
+	}
+	c.parts[f.role] = append(c.parts[f.role], v)
+	if parts := c.parts[f.role]; len(parts) > 1 {
+		v = history.List(parts...)
+	}
+	r.cells[f.role] = v
 }
 
 // addTerm adds a field such as the seconds of a time to that time.

@@ -273,6 +273,9 @@ func (d *draft) writeSettings() {
 	switch lacksTime := d.lacksTime() && !d.hasEvents; {
 	case lacksTime && len(d.openFields) > 0:
 		optional = []string{"order", "time-format"}
+		if d.column[roleDuration] != "" && d.opts.TimeFormat == "" && slices.ContainsFunc(d.openFields, (*column).isTimeWithoutUnit) {
+			needs.add("time-format") // a duration can only be added to a time with a unit
+		}
 	case lacksTime:
 		needs.add("order")
 	}

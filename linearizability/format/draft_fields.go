@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -152,6 +153,12 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 		l.comment = "reads or writes if it has the keys and values of a transaction, or -; " + l.comment
 	case col.holdsRecords:
 		l.comment = aboutRecords
+	case d.modelName == "bank" && (col.role == roleKey || d.isStrayOperand(col.role) || col.role == roleValue && d.isBlamed(col)):
+		l.comment = "input " + asPart + " for each account and then the amount, in the order of the fields; " + l.comment
+	case col.role == roleDuration && d.isBlamed(col):
+		l.comment = "duration and its unit, as in duration ms; " + l.comment
+	case col.role == roleValue && d.column[roleOp] == "" && len(col.samples) > 0 && opfield.IsTransaction(col.samples[0]):
+		l.right = roles[roleValue].name + " " + ofOperation + "txn"
 	case col.role != noRole && d.isBlamed(col) && !isSplitTime(col):
 		l.comment = "perhaps " + roles[col.role].name + "; " + l.comment
 	case d.lacksTime() && d.isStrayOperand(col.role): // from and to may be the times
@@ -323,4 +330,11 @@ func samplesOf(col *column) string {
 		texts = texts[:len(texts)-1]
 	}
 	return "such as " + strings.Join(texts, ", ")
+}
+
+// isTimeWithoutUnit reports whether a field is named like a time, and has numbers in no stated unit.
+func (col *column) isTimeWithoutUnit() bool {
+	unit, isTime := timeNameUnit(col.leaf)
+	isText := func(v history.Value) bool { return !table.IsNumber(textOf(v)) }
+	return isTime && unit == 0 && !slices.ContainsFunc(col.samples, isText)
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -27,14 +26,17 @@ func (c *calls) durationOf(duration history.Value, known int64, clock *opfield.C
 	name, unit := history.String(c.column[roleDuration]), c.unit[roleDuration]
 	if !clock.HasUnit() {
 		c.need("time-format")
+		if _, err := strconv.ParseFloat(textOf(duration), 64); err == nil && unit == 0 {
+			c.blame(roleDuration) // so that one draft asks for both units
+		}
 		return 0, fmt.Sprintf("%q has no unit, so %s cannot be added to it: expected a unit, such as --time-format ms", cmp.Or(c.column[roleStart], c.column[roleEnd]), name)
 	}
 	text, _ := duration.Text()
 	nanos, err := strconv.ParseFloat(cmp.Or(text, duration.String()), 64)
 	if err == nil {
-		if unit = cmp.Or(unit, int64(table.Unit(c.opts.TimeFormat))); unit == 0 {
+		if unit == 0 { // that of the times may be another
 			c.blame(roleDuration)
-			return 0, fmt.Sprintf("%s has no unit: expected a name such as duration_ms, or values such as 1.5ms", name)
+			return 0, fmt.Sprintf("%s has no unit: expected a name such as duration_ms, values such as 1.5ms, or the role \"duration ms\" in a mapping", name)
 		}
 		nanos *= float64(unit)
 	} else if d, wrong := time.ParseDuration(text); wrong == nil {
@@ -53,12 +55,9 @@ func (c *calls) resolution(clock *opfield.Clock) int64 {
 	if c.column[roleStart] == "" {
 		role = roleEnd
 	}
-	digits, repeats := 0, false
-	previous := history.Nil
+	digits := 0
 	for _, at := range c.records.filled(role) {
 		digits = max(digits, fractionDigits(*at))
-		repeats = repeats || *at == previous
-		previous = *at
 	}
 	resolution := clock.Unit
 	if strings.HasPrefix(clock.Kind(), "dates") {
@@ -66,10 +65,6 @@ func (c *calls) resolution(clock *opfield.Clock) int64 {
 	}
 	for range digits {
 		resolution /= 10
-	}
-	// Whole seconds may as well be a schedule. A logger that cuts them repeats them.
-	if resolution >= int64(time.Second) && !repeats {
-		return 0
 	}
 	return resolution
 }

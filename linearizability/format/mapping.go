@@ -207,6 +207,8 @@ func checkEntry(section, left, right string) (wrong string) {
 			return checkFunction(function)
 		case isGrouped && name == asRecords:
 			return oneOf(groupRole, roles[roleKey].name, roles[roleClient].name, roles[roleTxn].name, roles[roleID].name)
+		case more == asPart:
+			return oneOf(name, roles[roleValue].name, roles[roleInput].name, roles[roleOutput].name)
 		case !isUnit && more != roles[roleOld].name:
 			return fmt.Sprintf("found %.60q after the role: expected a unit such as ms, or a form such as input old, input of put or records by key", more)
 		}

@@ -15,7 +15,8 @@ import (
 // Names are in canonical form.
 var (
 	// logNames describe the record, and not the call.
-	logNames = strings.Fields("index opindex seq line level logger metadata id opid callid reqid requestid traceid spanid")
+	logNames    = strings.Fields("index opindex seq line level logger metadata id opid callid reqid requestid traceid spanid")
+	alarmLevels = strings.Fields("warn warning error fatal critical severe")
 	// serverNames may as well name the client or the key, if no other field does.
 	serverNames = strings.Fields("node host server endpoint replica")
 )
@@ -31,8 +32,18 @@ func (c *calls) describesRecord(col *column) bool {
 	if slices.Contains(serverNames, name) {
 		return c.isSettled(roleClient) && c.isSettled(roleKey)
 	}
-	// Without a key, a field "id" may well be that.
-	return slices.Contains(logNames, name) && (name != "id" || c.isSettled(roleKey))
+	mayBeKey := (name == "id" || name == "index") && !c.isSettled(roleKey) && !c.hasEvents
+	return slices.Contains(logNames, name) && !mayBeKey && !col.reportsFailure
+}
+
+// noteFailure notices a field such as level or metadata that may tell how a call has ended.
+func (col *column) noteFailure(v history.Value) {
+	text, _ := v.Text()
+	isOutcome := func(e history.Entry) bool { return isNamedLikeOutcome(textOf(e.Key)) }
+	isAlarm := func(level string) bool { return strings.EqualFold(level, text) }
+	if slices.ContainsFunc(alarmLevels, isAlarm) || slices.ContainsFunc(v.Entries(), isOutcome) {
+		col.reportsFailure = true
+	}
 }
 
 // isSettled reports whether a column has a role, or the user has said that none has.

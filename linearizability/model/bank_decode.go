@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -25,6 +26,10 @@ func (m *bank) Decode(op *history.Operation) (Action, error) {
 	verb, err := bankVerbs.find(op.F, "transfer, deposit, withdraw or read")
 	if err != nil || op.Status == history.Fail {
 		return Action{}, err
+	}
+	if !op.Key.IsNil() {
+		return Action{}, fmt.Errorf("%s has the key %s, but each key would be a bank of its own: expected the account in the argument; "+
+			`in a mapping, give the fields of accounts and amounts the role "input part"`, op.F, clip(op.Key))
 	}
 	known := op.Status == history.OK
 	if verb == bankRead {
@@ -119,6 +124,8 @@ func balancesOfRead(op *history.Operation) (history.Value, error) {
 	namesOne := !asked.IsNil() && asked.Kind() != history.KindList && asked.Kind() != history.KindSet && asked.Kind() != history.KindMap
 	namesSeveral := asked.Kind() == history.KindList && asked != result
 	switch {
+	case result.Kind() == history.KindMap && namesSeveral:
+		return withAccounts(result, asked.Elems())
 	case result.Kind() == history.KindMap:
 	case namesOne:
 		result = history.Map(history.Entry{Key: asked, Value: result})
@@ -134,6 +141,22 @@ func balancesOfRead(op *history.Operation) (history.Value, error) {
 		result = history.Map(entries...)
 	}
 	return balancesIn(result)
+}
+
+// withAccounts is balancesIn, and gives the balance nil to each of the accounts that v lacks.
+func withAccounts(v history.Value, accounts []history.Value) (history.Value, error) {
+	balances, err := balancesIn(v)
+	if err != nil {
+		return history.Nil, err
+	}
+	entries := balances.Entries()
+	for _, account := range accounts {
+		account = accountOf(account)
+		if !slices.ContainsFunc(entries, func(e history.Entry) bool { return e.Key == account }) {
+			entries = append(entries, history.Entry{Key: account})
+		}
+	}
+	return history.Map(entries...), nil
 }
 
 // balancesIn returns a map from accounts to balances, each an integer or nil. In a

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/spelling"
 )
 
 // container is the common part of queue, stack and priority-queue: operations
@@ -43,6 +44,10 @@ func (m *container) Decode(op *history.Operation) (Action, error) {
 	case verb == Insert:
 		if isEmpty(op.Input) {
 			return Action{}, fmt.Errorf("%s of %s: expected a value that cannot be mistaken for the result of an empty %s", op.F, op.Input, m.name)
+		}
+		if hasOrder := m.shape == PriorityQueue || m.shape == MaxPriorityQueue; hasOrder && spelling.IsFraction(op.Input) {
+			return Action{}, fmt.Errorf(`%s of the text %s, in which "10.5" comes before "9.5": expected a number, in one spelling, and in JSON if there are several files`,
+				op.F, op.Input)
 		}
 		return Action{Op: Insert, Known: known, A: op.Input}, nil
 	case verb == Read && !known:

@@ -177,13 +177,19 @@ func (a *Account) drop(f *function, op *history.Operation) {
 func (a *Account) usesResult(f *function, op *history.Operation, says outcome) bool {
 	switch a.answers.results {
 	case "outcome":
-		return says != unrelated
+		return says != unrelated || isUnlistedWord(op)
 	case "previous":
 		return a.canSwap() && (f.conditional || f.deletes || a.writesValue(op))
 	case "token":
 		return a.builtIn == "mutex" && acquires(op.F)
 	}
 	return false
+}
+
+// isUnlistedWord reports whether the result of op is a text that outcomeOf does not know.
+func isUnlistedWord(op *history.Operation) bool {
+	isWord := op.Output.Kind() == history.KindString && !isBlank(op.Output)
+	return isWord && op.Output != op.Input && outcomeOf(op.Output) == unrelated
 }
 
 // canSwap reports whether the model can check a write as a compare-and-set.

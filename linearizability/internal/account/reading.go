@@ -184,7 +184,11 @@ func (a *Account) rewriteResult(op *history.Operation) {
 	case a.answers.results == "token" && a.builtIn == "mutex" && acquires(op.F) && op.Output == history.Int(0): // no token
 		op.Output = history.Bool(false)
 	case a.answers.results == "outcome":
-		a.applyOutcome(op, a.outcomeOfCall(op))
+		says := a.outcomeOfCall(op)
+		if isUnlistedWord(op) && a.ignores(op, op.Input, history.Nil) {
+			says = unknown // it may be a word for either outcome
+		}
+		a.applyOutcome(op, says)
 	case a.answers.results == "previous" && a.canSwap() && !isEcho(op):
 		a.rewritePrevious(op)
 	}
