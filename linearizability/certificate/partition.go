@@ -30,10 +30,11 @@ func CheckPartition(m model.Model, h *history.History, parts [][]int32) error {
 	whole := map[history.Value]bool{} // keys that are one object
 	home := map[object]int{}
 	check := func(o object, at int) bool {
-		if home[o] == 0 {
-			home[o] = at
+		first := home[o]
+		if first == 0 {
+			home[o], first = at, at
 		}
-		return at != 0 && home[o] == at
+		return at != 0 && first == at
 	}
 	first := 1
 	if partitioner == nil {
@@ -49,12 +50,12 @@ func CheckPartition(m model.Model, h *history.History, parts [][]int32) error {
 				continue
 			}
 			o := object{key: h.Operations[i].Key}
-			if partitioner == nil {
-				whole[o.key] = true
-			} else if k, ok := partitioner.PartitionKey(op.Action); !ok {
-				whole[o.key] = true
-			} else if !whole[o.key] {
-				o.part = k
+			if partitioner != nil {
+				if k, ok := partitioner.PartitionKey(op.Action); !ok {
+					whole[o.key] = true
+				} else if !whole[o.key] {
+					o.part = k
+				}
 			}
 			if pass == 2 && !check(o, part[i]) {
 				return fmt.Errorf("partition: operation %d is in no part, or in another than its object", i)

@@ -9,45 +9,34 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
-// durationUnit reports whether a field holds the duration of a call, and returns
-// the unit in a name such as latency_ms.
-func durationUnit(name string) (unit int64, isDuration bool) {
-	for _, usual := range []string{"duration", "latency", "elapsed", "took"} {
-		suffix, found := strings.CutPrefix(canonical(name), usual)
-		if unit, known := timeUnits[suffix]; found && known {
-			return unit, true
-		}
-	}
-	return 0, false
-}
-
 // usesDuration reports whether a duration stands for the end or the start of each call.
 func (c *calls) usesDuration() bool {
-	lacksTime := c.column[roleEnd] == "" || c.column[roleStart] == "" && c.column[roleDuration] != ""
-	return lacksTime && !c.hasEvents && !c.isTimeless() && (c.column[roleDuration] != "" || !c.ignored.duration.IsNil())
+	lacksTime := c.column[roleEnd] == "" || c.column[roleStart] == ""
+	return lacksTime && c.column[roleDuration] != "" && !c.hasEvents && !c.isTimeless()
 }
 
 // durationOf returns the duration of a call in nanoseconds. Its other time is known,
 // and from the given clock. Units are never guessed, since a wrong one would change
 // which calls overlap.
 func (c *calls) durationOf(duration history.Value, known int64, clock *opfield.Clock) (_ int64, wrong string) {
-	name, unit := c.ignored.duration, c.ignored.durationUnit
-	if c.column[roleDuration] != "" {
-		name, unit = history.String(c.column[roleDuration]), c.unit[roleDuration]
-	}
+	name, unit := history.String(c.column[roleDuration]), c.unit[roleDuration]
 	if !clock.HasUnit() {
+		c.need("time-format")
+		if _, err := strconv.ParseFloat(textOf(duration), 64); err == nil && unit == 0 {
+			c.blame(roleDuration) // so that one draft asks for both units
+		}
 		return 0, fmt.Sprintf("%q has no unit, so %s cannot be added to it: expected a unit, such as --time-format ms", cmp.Or(c.column[roleStart], c.column[roleEnd]), name)
 	}
 	text, _ := duration.Text()
 	nanos, err := strconv.ParseFloat(cmp.Or(text, duration.String()), 64)
 	if err == nil {
-		if unit = cmp.Or(unit, int64(table.Unit(c.opts.TimeFormat))); unit == 0 {
-			return 0, fmt.Sprintf("%s has no unit: expected a name such as duration_ms, or values such as 1.5ms", name)
+		if unit == 0 { // that of the times may be another
+			c.blame(roleDuration)
+			return 0, fmt.Sprintf("%s has no unit: expected a name such as duration_ms, values such as 1.5ms, or the role \"duration ms\" in a mapping", name)
 		}
 		nanos *= float64(unit)
 	} else if d, wrong := time.ParseDuration(text); wrong == nil {
@@ -66,11 +55,9 @@ func (c *calls) resolution(clock *opfield.Clock) int64 {
 	if c.column[roleStart] == "" {
 		role = roleEnd
 	}
-	digits, repeats := 0, false
-	for i := range c.records {
-		at := c.records[i].cells[role]
-		digits = max(digits, fractionDigits(at))
-		repeats = repeats || i > 0 && at == c.records[i-1].cells[role]
+	digits := 0
+	for _, at := range c.records.filled(role) {
+		digits = max(digits, fractionDigits(*at))
 	}
 	resolution := clock.Unit
 	if strings.HasPrefix(clock.Kind(), "dates") {
@@ -78,10 +65,6 @@ func (c *calls) resolution(clock *opfield.Clock) int64 {
 	}
 	for range digits {
 		resolution /= 10
-	}
-	// Whole seconds may as well be a schedule. A logger that cuts them repeats them.
-	if resolution >= int64(time.Second) && !repeats {
-		return 0
 	}
 	return resolution
 }
