@@ -94,9 +94,9 @@ func TestVacuousFormulasAreSaid(t *testing.T) {
 	y.StepProperties = []*eval.Predicate{step}
 	got := warnings(t, y)
 	require.Equal(t, []string{
-		"Less holds vacuously: P of the P => Q at line 103, col 1 to line 103, col 9 is never true.",
-		"Less holds vacuously: P of the P => Q at line 104, col 1 to line 104, col 9 of module Toy is never true.",
-		"Step holds vacuously: P of the P => Q at line 106, col 1 to line 106, col 9 is never true.",
+		"Less holds vacuously: P of the P => Q at line 102, col 1 to line 102, col 9 is never true.",
+		"Less holds vacuously: P of the P => Q at line 103, col 1 to line 103, col 9 of module Toy is never true.",
+		"Step holds vacuously: P of the P => Q at line 105, col 1 to line 105, col 9 is never true.",
 	}, got)
 
 	// An antecedent may be true in states that were not visited.

@@ -138,6 +138,12 @@ func TestFaultsLoseNothingAndOversellNothing(t *testing.T) {
 			p.isolated = false
 		}
 		h.run(maxSilence + 2)
+		if h.victim == 1 && h.node(1).stale && h.node(4).stale && len(h.node(3).Members()) == 4 {
+			// Half of the members are gone, with the lowest ID among them. Only new members would help.
+			require.ErrorIs(t, h.change(3, h.victim, Evicted), ErrUnreachable)
+			h.check(t)
+			return
+		}
 		for _, id := range []machine.NodeID{h.victim, 4} { // only a lost disk of the victim may know of node 4
 			if h.node(id).stale && h.node(3).Status(id) != Unlisted {
 				require.NoError(t, h.change(3, id, Evicted))
