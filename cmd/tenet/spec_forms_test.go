@@ -63,6 +63,7 @@ func TestSpecCheckAsTLCUsersCallIt(t *testing.T) {
 		{"Two.tla", 11, "Deadlock"},
 		{"Odd.tla", 255, "several CONFIG sections"},
 		{"Off.tla", 255, "has no configuration"},
+		{"--simulate 50 Quit.tla", 16, `TLCSet("exit", TRUE)`},
 		{"Quit.tla", 16, `ended early: TLCSet("exit", TRUE)`},
 		{"-fp -deadlock A.tla", exitUsage, "-fp needs a value"},
 		{"A.tla -dump dot", exitUsage, "-dump needs a file"},

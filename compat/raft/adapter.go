@@ -23,8 +23,9 @@ type AdapterServer struct {
 // its members. from must have a majority of the voters, and is not changed. servers is the
 // cluster's Config.Servers, if it had that: it overrides the stored addresses.
 //
-// The commands keep their indexes. No acknowledged one is lost, and one that was in flight may take
-// effect. So export once, and give every voter a copy of the result. After an error, empty the stores.
+// The commands keep their indexes, which all rise by one if the snapshot precedes the first
+// command. No acknowledged one is lost, and one that was in flight may take effect. So export
+// once, and give every voter a copy of the result. After an error, empty the stores.
 func ExportAdapter(from []AdapterServer, servers []Server, logs LogStore, stable StableStore, snaps SnapshotStore, trans Transport) (Configuration, error) {
 	if logs == nil || stable == nil || snaps == nil || trans == nil {
 		return Configuration{}, errNilStore

@@ -144,3 +144,35 @@ func TestARefusedBackupIsUndoneWithOneRetainedSnapshot(t *testing.T) {
 		c.requireState(c.servers, "old")
 	})
 }
+
+// narrow is a transport with a limit on the size of a call.
+type narrow struct{ unpipelined }
+
+func (t narrow) AppendEntries(id raft.ServerID, to raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	size := 0
+	for _, log := range args.Entries {
+		size += len(log.Data)
+	}
+	if size > 1<<20 {
+		return errInjected
+	}
+	return t.unpipelined.AppendEntries(id, to, args, resp)
+}
+
+func TestAServerCatchesUpThroughATransportWithASizeLimit(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader := c.plan("a")
+		leader.fsm = new(fsm)
+		_, leader.transport = raft.NewInmemTransport(leader.Address)
+		leader.notified = make(chan bool, 10)
+		r, err := raft.NewRaft(c.config(leader), leader.fsm, leader.store, leader.store, leader.snapshots, narrow{unpipelined{leader.transport}})
+		require.NoError(c, err)
+		leader.api = r
+		c.must(leader.BootstrapCluster(configurationOf(leader)))
+		c.write(c.settle(), slices.Repeat([]string{strings.Repeat("x", 100<<10)}, 20)...)
+
+		late := c.join(leader, "b")
+		c.settle()
+		require.Len(c, late.fsm.words.all(), 20)
+	})
+}

@@ -269,6 +269,9 @@ func (s *simulation) result(ctx context.Context) *Result {
 		s.spec.alias(r, s.walkers[0].host.replayer())
 	case s.quitting.Load():
 		r.Limit = exitLimit
+		if r.Simulation.Traces < s.o.Traces || r.Simulation.Longest <= 1 {
+			r.Verdict = Undecided
+		}
 	case s.stopped.Load():
 		r.Limit = interrupted(ctx)
 		if s.cutShort() || r.Simulation.Longest <= 1 {

@@ -34,7 +34,7 @@ func (s *Spec) Unchecked(c Coverage) []string {
 	}
 	ofConstants := len(s.Assumptions) > 0 || s.Postcondition != nil
 	switch {
-	case ofConstants && !s.HasProperties():
+	case ofConstants && !s.HasProperties() && !c.Initial:
 		// Such a model needs no state. The TLA+ Toolbox gives it the initial
 		// predicate FALSE.
 	case !c.Initial:

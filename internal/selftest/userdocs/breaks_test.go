@@ -25,6 +25,18 @@ var goneNames = []string{
 	"twopctest.Abstraction",
 	// The reader itself asks about every field without a role.
 	"format.Review",
+	// compat/raft replaces that module, and exports its data.
+	"./replicated/hashicorp",
+	"Config.ShedLoad",
+	"Config.Snapshots",
+	"Config.UseSnapshotStore",
+	"hashicorp.Config",
+	"hashicorp.Import",
+	"hashicorp.NewObserver",
+	"hashicorp.NewRaft",
+	"hashicorp.Raft",
+	"hashicorp.Restore",
+	"hashicorp.Stores",
 }
 
 // programEdits do to the release's Go code what an upgrade step tells a user to do.
@@ -37,6 +49,8 @@ var programEdits = []edit{
 	{files: "replicated/example_naming_test.go", old: ", Roles: true}", new: "}"},
 	// A replay is always checked.
 	{files: "replicated/upgrade_steps_test.go", old: "{ c.StrictReplay = true }", new: "{}"},
+	// One of its libraries was replicated/hashicorp.
+	{files: "examples/faults/hashicorp/", drop: true},
 }
 
 // scriptEdits do the same to the "sh run" blocks of a page. For example:

@@ -28,6 +28,9 @@ func Export(servers []Server, hints []raft.Server, to storage.Stores) (raft.Conf
 	}
 	e := export{newest: sources[0], to: to}
 	for _, s := range sources[1:] {
+		if (s.Snapshots == nil) != (e.newest.Snapshots == nil) {
+			return raft.Configuration{}, errors.New("only some servers have Snapshots, expected it for all or for none")
+		}
 		e.others = append(e.others, s.Node)
 	}
 	if e.own, err = e.newest.ownSnapshot(); err != nil {

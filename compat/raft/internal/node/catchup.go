@@ -52,7 +52,7 @@ func (n *Node) catchUp(p *peer, acknowledged uint64) {
 		term:   n.core.Term(),
 		cursor: *p.cursor,
 		commit: max(base, n.log.commit),
-		limit:  n.callLimit(),
+		limit:  n.callLimit(p),
 	}
 	start := n.now
 	p.bulk.exclusive = true
@@ -61,6 +61,7 @@ func (n *Node) catchUp(p *peer, acknowledged uint64) {
 			n.complain("failed to send old logs or a snapshot to", "peer", p.ID, "address", p.Address, "error", err)
 			// It may have arrived all the same, so search again from the end.
 			p.cursor = nil
+			p.prefersSmallCalls = p.prefersSmallCalls || transfer.logs > 1
 			if transfer.snapshotID != "" {
 				p.snapshotPause = min(max(2*p.snapshotPause, n.heartbeatInterval()), maxSnapshotPause)
 				p.bulk.pausedUntil = n.env.Now().Add(p.snapshotPause)

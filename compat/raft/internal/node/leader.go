@@ -60,6 +60,7 @@ func (n *Node) beginLeadership() {
 		p.failing = false
 		p.cursor = nil
 		p.applied = 0
+		p.prefersSmallCalls = false
 		p.abandon(&p.bulk)
 		p.abandon(&p.express)
 	}

@@ -30,6 +30,8 @@ type peer struct {
 	appends []queuedAppend
 	// cursor is set while the peer gets entries that the core no longer has.
 	cursor *storage.Cursor
+	// prefersSmallCalls says that a large call has failed, as at the size limit of a transport.
+	prefersSmallCalls bool
 	// snapshotPause has followed the last snapshot, if that has failed.
 	snapshotPause time.Duration
 
@@ -116,7 +118,7 @@ func (n *Node) enqueue(to machine.NodeID, m machine.Message) {
 		return // a former member
 	}
 	if request, ok := m.(core.AppendRequest); ok {
-		p.addAppend(request, n.now, n.callLimit())
+		p.addAppend(request, n.now, n.callLimit(p))
 		return
 	}
 	// The others are calls, which only quiet groups need, and snapshots, which
@@ -132,7 +134,10 @@ func (n *Node) enqueue(to machine.NodeID, m machine.Message) {
 }
 
 // callLimit allows what hashicorp/raft would send in one call, and more logs if they are small.
-func (n *Node) callLimit() storage.CallLimit {
+func (n *Node) callLimit(p *peer) storage.CallLimit {
+	if p.prefersSmallCalls {
+		return storage.CallLimit{Bytes: n.env.Limits.MessageBytes}
+	}
 	return storage.CallLimit{Bytes: n.env.Limits.MessageBytes, Logs: n.env.Config.MaxAppendEntries, MaxBytes: n.env.Limits.InflightBytes}
 }
 

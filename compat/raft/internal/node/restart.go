@@ -98,7 +98,7 @@ func (n *Node) restartCore(change func() error, done func(error)) {
 	stores := n.env.Stores
 	n.disk.Go(func() func() {
 		changeErr := change()
-		loaded, loadErr := stores.Load()
+		loaded, loadErr := stores.Reload()
 		return func() {
 			n.restart.loading = false
 			n.reloaded(loaded, loadErr)

@@ -219,6 +219,7 @@ func (n *Node) sendAppend(p *peer, acknowledged uint64) {
 			n.complain("failed to appendEntries to", "peer", p.ID, "address", p.Address, "error", err)
 			// The later requests would be rejected. The next heartbeat finds the loss.
 			p.appends = nil
+			p.prefersSmallCalls = p.prefersSmallCalls || m.bytes > n.env.Limits.MessageBytes
 			return
 		}
 		n.measureAppend(p, start, len(m.Entries))

@@ -21,7 +21,8 @@ func (n *Node) reachedByFSM() uint64 {
 // yieldIfStuck begins a transfer of leadership if this leader's FSM cannot go on.
 func (n *Node) yieldIfStuck() {
 	// A backup that is under way may be the remedy.
-	if n.fsm.failure == nil || n.lead.transfer != nil || n.lead.backup.holdsLog() {
+	hasBackup := n.lead.backup.holdsLog() || len(n.requests.backup) > 0
+	if n.fsm.failure == nil || n.lead.transfer != nil || hasBackup {
 		return
 	}
 	obstacle := n.Applied() + 1

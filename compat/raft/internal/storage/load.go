@@ -24,8 +24,14 @@ type Loaded struct {
 }
 
 // Load is Read, and then DropObsolete.
-func (s Stores) Load() (Loaded, error) {
-	loaded, err := s.Read()
+func (s Stores) Load() (Loaded, error) { return s.load(true) }
+
+// Reload is Load for stores that this process has loaded before. They have no gap, so a log
+// that cannot be read is not taken for one.
+func (s Stores) Reload() (Loaded, error) { return s.load(false) }
+
+func (s Stores) load(mayHaveGap bool) (Loaded, error) {
+	loaded, err := s.read(mayHaveGap)
 	if err != nil {
 		return Loaded{}, err
 	}
@@ -45,13 +51,15 @@ func (s Stores) DropObsolete(loaded Loaded) error {
 }
 
 // Read reads stores that either library has written, also after a crash. It changes nothing.
-func (s Stores) Read() (Loaded, error) {
+func (s Stores) Read() (Loaded, error) { return s.read(true) }
+
+func (s Stores) read(mayHaveGap bool) (Loaded, error) {
 	newest, err := s.NewestSnapshot()
 	if err != nil {
 		return Loaded{}, err
 	}
 	snapshot := entry.Position{Index: newest.Index, Term: newest.Term}
-	obsolete, err := s.obsoleteLogs(snapshot)
+	obsolete, err := s.obsoleteLogs(snapshot, mayHaveGap)
 	if err != nil {
 		return Loaded{}, err
 	}

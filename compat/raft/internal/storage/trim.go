@@ -36,7 +36,7 @@ func (s Stores) dropReplacedLogs(snapshot entry.Position) error {
 
 // obsoleteLogs returns the index up to which the newest snapshot has replaced the log, or 0.
 // Logs beyond the snapshot count only if NoteArriving shows that a leader has sent it.
-func (s Stores) obsoleteLogs(snapshot entry.Position) (uint64, error) {
+func (s Stores) obsoleteLogs(snapshot entry.Position, mayHaveGap bool) (uint64, error) {
 	first, last, err := s.bounds()
 	if err != nil || last == 0 || first > snapshot.Index {
 		return 0, err
@@ -54,6 +54,8 @@ func (s Stores) obsoleteLogs(snapshot entry.Position) (uint64, error) {
 	switch {
 	case err != nil && hasArrived:
 		return 0, err // only that log can tell whether a crash has interrupted the installation
+	case !mayHaveGap && (term == 0 || term == snapshot.Term):
+		return 0, err
 	case term == 0 || term == snapshot.Term:
 		return s.lastGap(first, snapshot.Index), nil
 	case hasArrived || last == snapshot.Index:
@@ -77,8 +79,8 @@ func (s Stores) lastGap(first, upTo uint64) uint64 {
 	return 0
 }
 
-// errUnrelatedLogs is for logs after a snapshot that no run of Raft leaves. hashicorp/raft
-// applies them all the same, so they may be acknowledged.
+// errUnrelatedLogs is for logs that may be a deposed leader's, or may be acknowledged:
+// hashicorp/raft applies them whatever their terms are.
 func errUnrelatedLogs(snapshot entry.Position, why string) error {
 	return fmt.Errorf("the logs do not continue the snapshot at index %d of term %d, as after a log file was deleted: %s. "+
 		"Nothing was changed: start the earlier program, transfer leadership until the term is above %d, "+
