@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"math"
 	"slices"
 
 	"github.com/hashicorp/raft"
@@ -110,8 +111,8 @@ func (s source) ownSnapshot() (*raft.SnapshotMeta, error) {
 	if err != nil || len(all) == 0 {
 		return nil, err
 	}
-	// The adapter has stored a hash of the data directory's ID in this field.
-	if uint32(all[0].ConfigurationIndex) != crc32.ChecksumIEEE(s.left.Folder[:]) {
+	// The adapter has stored a hash of the data directory's ID in the lower half of this field.
+	if all[0].ConfigurationIndex&math.MaxUint32 != uint64(crc32.ChecksumIEEE(s.left.Folder[:])) {
 		return nil, fmt.Errorf("the snapshot %s was not written beside the data directory of node %d: check the paths, "+
 			"or omit the store, which only adds data that was loaded outside the log", all[0].ID, s.left.Node)
 	}
