@@ -142,7 +142,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "a recovery from a node that lacks a group, and the group is kept",
-		advice: []string{"recover the former, or omit it to continue without that group"},
+		advice: []string{"has not: recover the former, or omit it to continue without that group"},
 		on:     []service{onServer},
 		cause:  refuseRecoveryWithoutGroup,
 		follow: func(w *world) {
@@ -158,7 +158,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "a recovery from a node that lacks a group, and the group is given up",
-		advice: []string{"recover the former, or omit it to continue without that group"},
+		advice: []string{"has not: recover the former, or omit it to continue without that group"},
 		on:     []service{onServer},
 		cause:  refuseRecoveryWithoutGroup,
 		follow: func(w *world) {
