@@ -99,6 +99,8 @@ var specClaims = []specClaim{
 		want: specCodes{prove: 255}, named: "nothing to prove"},
 	{name: "only an ASSUME, as the Toolbox writes it", config: "INIT Nowhere NEXT Next", module: "ASSUME Node # {}",
 		want: specCodes{trace: 1, prove: 255}, named: "nothing to prove"},
+	{name: "an ASSUME, and CHECK_DEADLOCK TRUE without a state", config: "INIT Nowhere NEXT Next CHECK_DEADLOCK TRUE", module: "ASSUME Node # {}",
+		want: specCodes{16, 16, 1, 255}},
 
 	{name: "a false INVARIANT", config: typed + "INVARIANTS Empty", want: specCodes{12, 12, 1, 12}},
 	{name: "an INVARIANT without a value", config: typed + "INVARIANT Misspelled", want: specCodes{75, 75, 75, 150}, flag: "--skip-invariants"},

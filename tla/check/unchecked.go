@@ -33,8 +33,9 @@ func (s *Spec) Unchecked(c Coverage) []string {
 		unchecked = append(unchecked, s.TemporalClaims("only safety was checked")...)
 	}
 	ofConstants := len(s.Assumptions) > 0 || s.Postcondition != nil
+	ofStates := s.HasProperties() || s.ClaimsNoDeadlock()
 	switch {
-	case ofConstants && !s.HasProperties() && !c.Initial:
+	case ofConstants && !ofStates && !c.Initial:
 		// Such a model needs no state. The TLA+ Toolbox gives it the initial
 		// predicate FALSE.
 	case !c.Initial:

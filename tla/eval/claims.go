@@ -73,10 +73,15 @@ func (p *Program) SearchClaims() (claims []string) {
 	for _, n := range p.model.Postconditions() {
 		claims = append(claims, fmt.Sprintf("POSTCONDITION %s (%s:%v): %s", n.Text, p.model.File, n.Pos, why))
 	}
-	if p.model.CheckDeadlock != nil && *p.model.CheckDeadlock {
+	if p.ClaimsNoDeadlock() {
 		claims = append(claims, fmt.Sprintf("CHECK_DEADLOCK TRUE (%s): %s", p.model.File, why))
 	}
 	return claims
+}
+
+// ClaimsNoDeadlock reports whether the configuration says CHECK_DEADLOCK TRUE.
+func (p *Program) ClaimsNoDeadlock() bool {
+	return p.model != nil && p.model.CheckDeadlock != nil && *p.model.CheckDeadlock
 }
 
 // HasProperties reports whether the program has an invariant or a property that is
