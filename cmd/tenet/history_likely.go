@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
-// This file proposes commands for a history whose model nobody has named. A queue that is
+// This file proposes commands for a history whose model is not specified. A queue that is
 // logged with put and get looks just like a store with a stale read, so no proposal
 // becomes a verdict.
 

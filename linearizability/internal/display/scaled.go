@@ -6,7 +6,7 @@ import (
 )
 
 // Scaled returns n divided by scale, a power of ten, without rounding. It is for
-// times whose unit nobody has stated.
+// times whose unit is not specified.
 func Scaled(n, scale int64) string {
 	digits, isNegative := strings.CutPrefix(strconv.FormatInt(n, 10), "-")
 	decimals := len(strconv.FormatInt(scale, 10)) - 1

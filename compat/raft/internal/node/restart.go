@@ -36,7 +36,7 @@ func (n *Node) recoverCore(loaded storage.Loaded) {
 	// A blank server must not vote for itself unless a quorum is blank: see admit.go.
 	blank := loaded.Writer.Last().Index <= 1 && !loaded.Voted
 	protocol, err := core.New(core.Config{
-		// The members are in the log. The nonce is never used: see Stores.Load.
+		// The members are in the log. The nonce is never used: see Stores.Read.
 		Join:                1,
 		NoPreVote:           n.env.Config.PreVoteDisabled && !blank,
 		MaxMessageBytes:     n.env.Limits.MessageBytes,

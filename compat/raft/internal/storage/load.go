@@ -10,7 +10,7 @@ import (
 	core "github.com/tenet-go/tenet/raft"
 )
 
-// Loaded is what Load has found.
+// Loaded is what Read has found.
 type Loaded struct {
 	// Storage is what the core recovers from, and Writer takes its records.
 	Storage *core.Storage
@@ -23,15 +23,10 @@ type Loaded struct {
 	Obsolete uint64
 }
 
-// Load is Read, and then DropObsolete.
-func (s Stores) Load() (Loaded, error) { return s.load(true) }
-
-// Reload is Load for stores that this process has loaded before. They have no gap, so a log
-// that cannot be read is not taken for one.
-func (s Stores) Reload() (Loaded, error) { return s.load(false) }
-
-func (s Stores) load(mayHaveGap bool) (Loaded, error) {
-	loaded, err := s.read(mayHaveGap)
+// Reload is Read and then DropObsolete, for stores that this process has read before. They have
+// no gap, so a log that cannot be read is not taken for one.
+func (s Stores) Reload() (Loaded, error) {
+	loaded, err := s.read(false)
 	if err != nil {
 		return Loaded{}, err
 	}

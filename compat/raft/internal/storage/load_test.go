@@ -226,8 +226,8 @@ func TestBadStoresGetAClearError(t *testing.T) {
 		t.Run(problem, func(t *testing.T) {
 			s, store := newStores()
 			spoil(&s, store)
-			store.writesLeft = 0 // Load must change nothing in stores that it refuses
-			_, err := s.Load()
+			store.writesLeft = 0 // Read must change nothing in stores that it refuses
+			_, err := s.Read()
 			require.ErrorContains(t, err, problem)
 		})
 	}

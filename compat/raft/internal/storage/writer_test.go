@@ -69,8 +69,9 @@ func saveSnapshot(t require.TestingT, s storage.Stores, index, term uint64) {
 }
 
 func load(t require.TestingT, s storage.Stores) storage.Loaded {
-	loaded, err := s.Load()
+	loaded, err := s.Read()
 	require.NoError(t, err)
+	require.NoError(t, s.DropObsolete(loaded))
 	return loaded
 }
 
